@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
 # run.sh: runs a Python test, which prints TAP. Outside run_all, it first builds vecextd and stages PostgreSQL.
 #
-# usage: run.sh [OPTION VALUE] FILE [ARGUMENT...]     FILE is relative to this folder
+# usage: run.sh [OPTION VALUE] FILE...                pytest runs their functions test_*
+#        run.sh [OPTION VALUE] SCRIPT [ARGUMENT...]   a file without such functions
+#
+# Paths are relative to this folder.
 #
 #   --client NAME         use the packages of NAME/requirements.txt
 #   --old-version COMMIT  build that commit, and pass its vecextd and its PostgreSQL as arguments
@@ -38,4 +41,8 @@ build_sidecar
 unset TAP_FAULTS # nothing would read that file after exec
 export PYTHONPATH=$e2e/cluster:$e2e/python:$e2e/schema:$e2e/cluster_sql:$e2e/dashboard PYTHONDONTWRITEBYTECODE=1
 export no_proxy=127.0.0.1,localhost${no_proxy:+,$no_proxy}
-exec "${PEERS_PYTHON:-/usr/bin/python3}" "$e2e/$1" "${@:2}"
+python=${PEERS_PYTHON:-/usr/bin/python3}
+if grep -q '^def test_' "$e2e/$1"; then
+	PYTEST_DISABLE_PLUGIN_AUTOLOAD=1 exec "$python" -P -m pytest "${@/#/$e2e/}"
+fi
+exec "$python" "$e2e/$1" "${@:2}"

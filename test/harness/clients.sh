@@ -39,6 +39,9 @@ client_sidecar() {
 # sidecar_with_keys: one that knows the keys manager and reader.
 sidecar_with_keys() { client_sidecar QDRANT__SERVICE__API_KEY=manager QDRANT__SERVICE__READ_ONLY_API_KEY=reader; }
 
+# client_cases NAME FILE [GRPC_PORT]: adopts the cases of a file of test/e2e, which $python runs against the sidecar.
+client_cases() { adopt "$1" env PEERS_PYTHON="$python" SIDECAR_URL="$url" ${3:+SIDECAR_GRPC_PORT="$3"} "$e2e/run.sh" "$2"; }
+
 end_clients() {
 	[ -z "${recorder-}" ] || kill "$recorder" 2>/dev/null
 	"$harness/sidecar.sh" stop "$tap_work/node"

@@ -18,11 +18,11 @@ run() { adopt "$1" "$python" "$repo/test/e2e/python/$1.py" "$url" "${@:2}"; }
 run scenario
 run async_scenario
 run scenario "$grpc_port"
-run hybrid
-run hybrid "$grpc_port"
-run edge_cases
-run edge_cases "$grpc_port"
-run raw_requests "$grpc_port"
+client_cases hybrid python/hybrid.py
+client_cases hybrid python/hybrid.py "$grpc_port"
+client_cases edge_cases python/edge_cases.py
+client_cases edge_cases python/edge_cases.py "$grpc_port"
+client_cases raw_requests python/raw_requests.py "$grpc_port"
 run grpc_server "$grpc_port" "$("$harness/sidecar.sh" socket "$tap_work/node")"
 run local_mode "${SEED:-1}" "$(scaled 12)"
 run rest_and_grpc "${SEED:-1}" "$(scaled 3)" "$grpc_port"

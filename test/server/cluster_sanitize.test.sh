@@ -8,5 +8,5 @@
 
 use_sanitizer address
 adopt failover "$repo/test/e2e/run.sh" cluster/failover.py
-adopt transfers "$repo/test/e2e/run.sh" cluster/transfers.py
+adopt transfers "$repo/test/e2e/run.sh" cluster/{transfers,rebalancing}.py
 done_testing

@@ -20,7 +20,7 @@ export PGHOST SIDECAR_LOG PGPORT=5432 PGUSER=postgres PGDATABASE=postgres
 export PYTHONPATH=$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1
 
 for name in ${SCRIPTS:-$(basename -s _cases.py "$scripts"/*_cases.py)}; do
-	adopt "$name" "$python" "$scripts/${name}_cases.py" "$url" "$grpc_port"
+	client_cases "$name" "recent/${name}_cases.py" "$grpc_port"
 done
 check_responses 3
 

@@ -6,17 +6,14 @@
 # shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
-scripts=$repo/test/e2e/snapshots
 python_client python || skip_all "qdrant-client, qdrant-edge-py and moto: $missing"
-python=$client_dir/bin/python
+export PEERS_PYTHON=$client_dir/bin/python
 older_python_clients snapshots/engines qdrant-edge-py || skip_all "$missing"
+export OLDER_ENGINES=$client_dir
 
-build_sidecar
-export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1,localhost
-export no_proxy=$NO_PROXY
 for script in ${SCRIPTS:-routes one_node_backups with_engine takeover bad_archives interruptions in_s3 documented ${COMPARE_QDRANT_URL:+with_server}}; do
 	begun=$SECONDS
-	adopt "$script" "$python" "$scripts/$script.py" "$client_dir"/*/
+	adopt "$script" "$e2e/run.sh" "snapshots/$script.py"
 	note "$script took $((SECONDS - begun)) s"
 done
 done_testing

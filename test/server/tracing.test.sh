@@ -7,11 +7,9 @@
 . "$(dirname "$0")/../harness/clients.sh"
 
 python_client python || skip_all "opentelemetry-proto: $missing"
-build_sidecar
-export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1 NO_PROXY=127.0.0.1,localhost
-export no_proxy=$NO_PROXY
+export PEERS_PYTHON=$client_dir/bin/python
 unset "${!OTEL_@}"
 for script in ${SCRIPTS:-on_one_node bad_collectors in_cluster}; do
-	adopt "$script" "$client_dir/bin/python" "$repo/test/e2e/tracing/$script.py"
+	adopt "$script" "$e2e/run.sh" "tracing/$script.py"
 done
 done_testing

@@ -13,7 +13,17 @@ def point(number, **payload):
     return {"id": number, "vector": [1, 2], "payload": payload}
 
 
-def operations(node, sql):
+def test_an_upsert_finds_the_rows_of_child_tables(node, sql):
+    sql("""CREATE TABLE parent (id int PRIMARY KEY, n int, v vector(2)); CREATE TABLE child () INHERITS (parent);
+        INSERT INTO child VALUES (1, 0), (2, 0), (3, 0)""")
+    api = attach(node, sql, "parent")
+    api.upsert(point(1, n=1), point(4, n=4))
+    api.upsert(point(2, n=2), update_mode="insert_only")
+    api.upsert(point(3, n=3), update_filter=equal("n", 9))
+    same(sql("SELECT id, n FROM parent ORDER BY id"), [(1, 1), (2, 0), (3, 0), (4, 4)])
+
+
+def test_each_update_of_the_api_assigns_its_columns(node, sql):
     sql("""CREATE TABLE goods (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, n int DEFAULT 7, doc jsonb,
         twice int GENERATED ALWAYS AS (2 * n) STORED, hidden text DEFAULT 'new', rest json NOT NULL, v vector(2))""")
     grants = "ALL (id, n, doc, twice, rest, v) ON goods TO qdrant_api; GRANT DELETE"
@@ -49,7 +59,7 @@ def operations(node, sql):
     same(sql("SELECT fresh, rest FROM goods WHERE id = 1"), [(5, {})], "a column of a moment ago")
 
 
-def rules(node, sql):
+def test_grants_constraints_triggers_and_locks_decide(node, sql):
     sql("""CREATE TABLE ruled (id smallint PRIMARY KEY, n int CHECK (n > 0) UNIQUE INITIALLY DEFERRED, s varchar(2), v vector(2));
         CREATE TABLE audit (id int); GRANT INSERT ON audit TO qdrant_api;
         CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
@@ -79,20 +89,3 @@ def rules(node, sql):
         sql(f"SELECT pg_terminate_backend({pid})")
         same(waiting.result().status, 503)
     same(sql("SELECT id, n FROM ruled ORDER BY id"), [(1, 1), (2, 2)])
-
-
-def children(node, sql):
-    sql("""CREATE TABLE parent (id int PRIMARY KEY, n int, v vector(2)); CREATE TABLE child () INHERITS (parent);
-        INSERT INTO child VALUES (1, 0), (2, 0), (3, 0)""")
-    api = attach(node, sql, "parent")
-    api.upsert(point(1, n=1), point(4, n=4))
-    api.upsert(point(2, n=2), update_mode="insert_only")
-    api.upsert(point(3, n=3), update_filter=equal("n", 9))
-    same(sql("SELECT id, n FROM parent ORDER BY id"), [(1, 1), (2, 0), (3, 0), (4, 4)])
-
-
-CASES = {
-    "an upsert finds the rows of child tables": children,
-    "each update of the API assigns its columns": operations,
-    "grants, constraints, triggers and locks decide": rules,
-}

@@ -18,7 +18,7 @@ def create(sql, name):
     sql(f"CREATE TABLE {name} (id int PRIMARY KEY, n int, v vector(2)); INSERT INTO {name} VALUES (1, 1, '[1,2]')")
 
 
-def manual(node, sql):
+def test_the_manuals_statements_run(node, sql):
     sql.create("docs", vectors={"size": 2, "distance": "Cosine"})
     for page in ("attached-tables", "sql-writes"):
         for block in re.findall("```sql\n(.*?)```", (REPO / f"docs/server/{page}.md").read_text(), re.DOTALL):
@@ -27,7 +27,7 @@ def manual(node, sql):
     same(Api(node, "docs").ids(), [7])
 
 
-def refusals(node, sql):
+def test_refusals_name_their_fix(node, sql):
     sql("""CREATE TABLE wrong (id int PRIMARY KEY, name text UNIQUE, n int, v vector(2), free vector);
         CREATE TABLE bare (id int PRIMARY KEY); CREATE VIEW keyless AS TABLE wrong; CREATE ROLE visitor LOGIN""")
     sql.refuses("42501", "SELECT qdrant_admin.attach_table('wrong')", "GRANT SELECT ON public.wrong")
@@ -72,7 +72,7 @@ def refusals(node, sql):
     wait_until(lambda: api.request("GET", "").status == 404)
 
 
-def odd_tables(node, sql):
+def test_odd_names_partitions_and_materialized_views_work(node, sql):
     many = ", ".join(f"c{i} int DEFAULT {i}" for i in range(60))
     table = '''"My ""shop"""."it's {0} %s"'''
     sql(f'''CREATE SCHEMA "My ""shop"""; GRANT USAGE ON SCHEMA "My ""shop""" TO qdrant_api;
@@ -94,7 +94,7 @@ def odd_tables(node, sql):
     frozen.refuses(400, "read-only", "POST", "/points/delete", {"points": [1]})
 
 
-def migrations(node, sql):
+def test_migrations_are_followed_also_over_a_restart(node, sql):
     create(sql, "moving")
     api = attach(node, sql, "moving")
     same(api.ids(filter=equal("n", 1)), [1])
@@ -125,7 +125,26 @@ def migrations(node, sql):
             same(node.request("GET", path, seconds=30).status, 200)
 
 
-def under_load(node, sql):
+def test_a_dump_keeps_attachments_and_counts_with_the_extension_named_vector(node, sql):
+    programs, dump = Path(os.environ["STAGE_BIN"]), node.directory / "app.dump"
+    for name in ("app", "restored"):
+        sql(f"CREATE DATABASE {name}")
+    sql = Session(node, dbname="app")
+    sql("CREATE EXTENSION vector")
+    create(sql, "kept")
+    other = node.cluster.single({"postgres.url": f"{node.conninfo} dbname=app"}).start()
+    api = attach(other, sql, "kept")
+    other.put("/collections/own", {})
+    other.stop()
+    sql("INSERT INTO qdrant.own (id) VALUES (1)")
+    run(programs / "pg_dump", "-Fc", "-f", dump, other.conninfo)
+    other.settings["postgres.url"] += " dbname=restored"
+    run(programs / "pg_restore", "--exit-on-error", dump, "-d", other.conninfo)
+    same((other.start().get("/collections/own")["points_count"], api.ids()), (1, [1]))
+    other.stop()
+
+
+def test_no_request_fails_during_migrations(node, sql):
     create(sql, "busy")
     api, done = attach(node, sql, "busy"), threading.Event()
     steps = [
@@ -154,32 +173,3 @@ def under_load(node, sql):
             done.set()
         for one in clients:
             one.result()
-
-
-def restored(node, sql):
-    programs, dump = Path(os.environ["STAGE_BIN"]), node.directory / "app.dump"
-    for name in ("app", "restored"):
-        sql(f"CREATE DATABASE {name}")
-    sql = Session(node, dbname="app")
-    sql("CREATE EXTENSION vector")
-    create(sql, "kept")
-    other = node.cluster.single({"postgres.url": f"{node.conninfo} dbname=app"}).start()
-    api = attach(other, sql, "kept")
-    other.put("/collections/own", {})
-    other.stop()
-    sql("INSERT INTO qdrant.own (id) VALUES (1)")
-    run(programs / "pg_dump", "-Fc", "-f", dump, other.conninfo)
-    other.settings["postgres.url"] += " dbname=restored"
-    run(programs / "pg_restore", "--exit-on-error", dump, "-d", other.conninfo)
-    same((other.start().get("/collections/own")["points_count"], api.ids()), (1, [1]))
-    other.stop()
-
-
-CASES = {
-    "the manual's statements run": manual,
-    "refusals name their fix": refusals,
-    "odd names, partitions and materialized views work": odd_tables,
-    "migrations are followed, also over a restart": migrations,
-    "a dump keeps attachments and counts, with the extension named vector": restored,
-    "no request fails during migrations": under_load,
-}

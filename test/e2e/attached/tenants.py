@@ -35,7 +35,7 @@ def alternate(node, name):
         sees_only(Api(node, name, token(access="r", tenant=tenant)) if tenant else Api(node, name), tenant)
 
 
-def apart(node, sql):
+def test_tenants_read_and_write_only_their_own_rows(node, sql):
     sql(f"{TABLE}; CREATE VIEW seen WITH (security_invoker) AS TABLE notes")
     attach(node, sql, "notes")
     attach(node, sql, "seen", f"id_column => 'id', {EUCLID}")
@@ -60,23 +60,14 @@ def apart(node, sql):
     same(sql("SELECT tenant, count(*) FROM notes GROUP BY 1"), [("it's b", 5)])
 
 
-def estimates(node, sql):
-    sql("""CREATE TABLE many WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 110000) AS id, NULL::vector(2) AS v;
-        ALTER TABLE many ADD PRIMARY KEY (id); ANALYZE many; DELETE FROM many WHERE id = 1""")
-    api = attach(node, sql, "many")
-    same((api.info()["points_count"], api.count()), (110000, 109999))
-    sql("ALTER TABLE many ENABLE ROW LEVEL SECURITY; CREATE POLICY some_rows ON many USING (id > 90000)")
-    same(api.info()["points_count"], 20000)
-
-
-def behind_a_pooler(first, _):
+def test_tenants_stay_apart_behind_a_pooler(cluster):
     """No superuser runs vecextd, the extension is in an odd schema, and qdrant_api has one session."""
-    with PooledDatabase(first.cluster.directory / "pooled") as database, contextlib.ExitStack() as running:
+    with PooledDatabase(cluster.directory / "pooled") as database, contextlib.ExitStack() as running:
         database.kill_pooler()
         (database.home / "users").write_text('"vecextd" ""\n"qdrant_api" ""\n')
         database.start_pooler()
         narrow = f"{database.url} user=qdrant_api dbname=narrow"
-        node = first.cluster.single({"postgres.url": database.url, "postgres.api_url": narrow}).start()
+        node = cluster.single({"postgres.url": database.url, "postgres.api_url": narrow}).start()
         running.callback(node.kill)
         sql = Session(node, host=str(database.primary.socket), port=5432)
         sql('SET search_path = public, "Odd one"; CREATE TABLE early (id int PRIMARY KEY, v vector(2))')
@@ -95,8 +86,10 @@ def behind_a_pooler(first, _):
         api.refuses(500, "role qdrant_api", "POST", "/points/count", {})
 
 
-CASES = {
-    "tenants read and write only their own rows": apart,
-    "tenants stay apart behind a pooler": behind_a_pooler,
-    "a tenant gets no estimate of the whole table": estimates,
-}
+def test_a_tenant_gets_no_estimate_of_the_whole_table(node, sql):
+    sql("""CREATE TABLE many WITH (autovacuum_enabled = off) AS SELECT generate_series(1, 110000) AS id, NULL::vector(2) AS v;
+        ALTER TABLE many ADD PRIMARY KEY (id); ANALYZE many; DELETE FROM many WHERE id = 1""")
+    api = attach(node, sql, "many")
+    same((api.info()["points_count"], api.count()), (110000, 109999))
+    sql("ALTER TABLE many ENABLE ROW LEVEL SECURITY; CREATE POLICY some_rows ON many USING (id > 90000)")
+    same(api.info()["points_count"], 20000)

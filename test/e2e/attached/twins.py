@@ -84,7 +84,7 @@ def filters(draw):
         yield {"min_should": {"conditions": draw.sample(conditions, 12), "min_count": 2}}
 
 
-def same_filters(node, sql):
+def test_filters_orders_and_facets_give_the_points_of_a_collection(node, sql):
     draw = random.Random(os.environ.get("SEED", "1"))
     sql(TABLE)
     with sql.connection.cursor().copy("COPY mixed FROM STDIN") as copy:
@@ -119,7 +119,7 @@ def is_close(one, other):
     return math.isclose(one, other, abs_tol=1e-4) if isinstance(one, float) else one == other
 
 
-def same_queries(node, sql):
+def test_queries_of_each_kind_of_vector_do_too(node, sql):
     sql("""SELECT setseed(0.5);
         CREATE TABLE kinds (id uuid PRIMARY KEY, n int, v vector(3), h halfvec(3), m multivec(3), s sparsevec(9));
         INSERT INTO kinds SELECT md5(i::text)::uuid, i % 4, x, x, ARRAY[x, x[2:] || x[1]], (x || x || x)::vector
@@ -156,7 +156,7 @@ def same_queries(node, sql):
     assert api("/memory", method="GET")["total"]["disk_bytes"] > 0
 
 
-def own_indexes(node, sql):
+def test_the_columns_own_indexes_serve_them(node, sql):
     sql("""CREATE TABLE large AS SELECT i AS id, 'b' || i AS brand, i::numeric AS price, ARRAY['t' || i] AS tags,
             '2000-01-01'::date + i AS day, jsonb_build_object('k', i) AS doc, ARRAY[i % 71, i % 73]::vector(2) AS v
         FROM generate_series(1, 5000) i; ALTER TABLE large ADD PRIMARY KEY (id);
@@ -181,10 +181,3 @@ def own_indexes(node, sql):
     api.refuses(403, "pg_read_all_stats", "POST", "/inspect/recall", {})
     sql("GRANT pg_read_all_stats TO qdrant_api")
     assert api("/inspect/recall", {"sample": 5})["recall"][-1]["recall"] > 0.5
-
-
-CASES = {
-    "filters, orders and facets give the points of a collection": same_filters,
-    "queries of each kind of vector do too": same_queries,
-    "the columns' own indexes serve them": own_indexes,
-}

@@ -34,7 +34,7 @@ TYPES = {
 }
 
 
-def conversions(node, sql):
+def test_values_are_converted_without_loss(node, sql):
     sql(f"""CREATE DOMAIN cents AS numeric(9, 2); CREATE TYPE pair AS (a int, b text);
         CREATE TABLE typed (id int PRIMARY KEY, v vector(2), {", ".join(f'"{kind}" {kind}' for kind in TYPES)})""")
     api = attach(node, sql, "typed")
@@ -51,7 +51,7 @@ def conversions(node, sql):
     same((api.ids(), api.ids(filter={"must": {"key": "timestamp", "range": {"gte": EAST, "lte": EAST}}})), ([1], [1]))
 
 
-def long_numbers(node, sql):
+def test_values_keep_the_digits_that_a_double_lacks(node, sql):
     sql("CREATE TABLE exact (id int PRIMARY KEY, n numeric, ns numeric[], doc json, rest jsonb, v vector(2))")
     api = attach(node, sql, "exact", f"payload_column => 'rest', {EUCLID}")
     for column, value in [
@@ -77,7 +77,7 @@ def long_numbers(node, sql):
             same(api.request(*route, body.replace('"N"', number).encode()).status, 200, number)
 
 
-def odd_documents(node, sql):
+def test_values_that_are_no_payload_survive_in_a_json_column(node, sql):
     odd = {"k": "a\0", "s": "\\u0000 \\\0 😀"}
     sql("CREATE TABLE odd (id int PRIMARY KEY, n int, docs json[], rest json, v vector(2))")
     for number, value in enumerate([[1, 2], None, odd, {"k": "\ud800 \udc00"}]):
@@ -93,10 +93,3 @@ def odd_documents(node, sql):
     api("/points/payload/clear", {"points": [0]})
     api.upsert(point(0, n=1), point(1, x=1))
     same(sql("SELECT rest FROM odd ORDER BY id"), [([1, 2],), ({"x": 1},), (odd,), ({},)])
-
-
-CASES = {
-    "values are converted without loss": conversions,
-    "values keep the digits that a double lacks": long_numbers,
-    "values that are no payload survive in a json column": odd_documents,
-}

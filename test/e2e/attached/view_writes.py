@@ -20,7 +20,7 @@ def create(node, name, **config):
     return api
 
 
-def transactions(node, sql):
+def test_sql_writes_a_collection_in_its_transaction(node, sql):
     api = create(node, "split", shard_number=3)
     sql("CREATE ROLE writer LOGIN; GRANT USAGE ON SCHEMA qdrant TO writer; GRANT ALL ON qdrant.split TO writer")
     sql = Session(node, user="writer")
@@ -52,7 +52,7 @@ def transactions(node, sql):
     node.post("/locks", {"write": False})
 
 
-def stored_forms(node, sql):
+def test_sql_stores_the_same_vectors_as_the_api(node, sql):
     wide = [1, 2] * 8001
     kinds = {
         "it's %s {}": (COSINE, [1, 7], "'[1,7]'"),
@@ -77,7 +77,7 @@ def stored_forms(node, sql):
     same(functions, sql.one("SELECT count(*) FROM qdrant_storage.collections"))
 
 
-def locked_rows(node, sql):
+def test_a_locked_row_stops_no_other_and_no_change_is_lost(node, sql):
     api = create(node, "held")
     one, two = ({"id": i, "vector": [1, 0], "payload": {"n": 0}} for i in (1, 2))
     increment = "UPDATE qdrant.held SET payload = jsonb_build_object('n', (payload -> 'n')::int + 1) WHERE id = 1"
@@ -98,7 +98,7 @@ def locked_rows(node, sql):
     same(api.point(1)["payload"], {"n": 1})
 
 
-def counts_under_load(node, sql):
+def test_counts_stay_right_when_sql_and_the_api_write_until_a_kill(node, sql):
     api = create(node, "churned", shard_number=2)
 
     def churn(seed):
@@ -125,7 +125,7 @@ def counts_under_load(node, sql):
     same({api.count(), api.info()["points_count"]}, {sql.count("churned")})
 
 
-def becoming_a_peer(node, sql):
+def test_a_node_becomes_a_peer_with_its_counts_but_not_with_attachments(node, sql):
     api = create(node, "older")
     sql("DROP TRIGGER vecext_write ON qdrant.older; CREATE TABLE last (id int PRIMARY KEY, v vector(2))")
     attach(node, sql, "last")
@@ -139,12 +139,3 @@ def becoming_a_peer(node, sql):
     sql = Session(node.start())
     same((api.count(), sql("SELECT FROM pg_trigger WHERE tgname = 'vecext_write'")), (2, 0))
     sql.refuses("0A000", f"SELECT qdrant_admin.attach_table('last', {EUCLID})")
-
-
-CASES = {
-    "SQL writes a collection in its transaction": transactions,
-    "SQL stores the same vectors as the API": stored_forms,
-    "a locked row stops no other, and no change is lost": locked_rows,
-    "counts stay right when SQL and the API write until a kill": counts_under_load,
-    "a node becomes a peer with its counts, but not with attachments": becoming_a_peer,
-}

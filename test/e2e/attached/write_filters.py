@@ -13,7 +13,7 @@ def among(key, *values):
     return {"key": key, "match": {"any": values}}
 
 
-def id_column(node, sql):
+def test_filters_see_the_id_column(node, sql):
     for kind, kept, other in [("int", 3, 4), ("uuid", UUID, UUID[:-1] + "2"), ("point_id", 3, UUID)]:
         sql(f"""CREATE TABLE by_{kind} (key {kind} PRIMARY KEY, v vector(2));
             INSERT INTO by_{kind} VALUES ('{kept}'), ('{other}')""")
@@ -25,7 +25,7 @@ def id_column(node, sql):
         same((api.ids(), api.point(kept)["payload"]), ([kept], {}))
 
 
-def beside_members(node, sql):
+def test_a_member_wins_over_the_id_column_and_over_a_hidden_one(node, sql):
     sql("""CREATE TABLE loose (id int PRIMARY KEY, secret int, rest jsonb, v vector(2));
         INSERT INTO loose VALUES (1, 1, NULL), (2, 1, '{"id": "mine"}'), (3, 1, '{"k": 1}'), (4, 1, '{}')""")
     grants = "ALL (id, rest, v) ON loose TO qdrant_api; GRANT DELETE"
@@ -39,7 +39,7 @@ def beside_members(node, sql):
     same(api.ids(), [3])
 
 
-def unknown_keys(node, sql):
+def test_an_unknown_key_may_narrow_a_write_but_not_widen_it(node, sql):
     sql("""CREATE TABLE fixed (id int PRIMARY KEY, n int, old int, v vector(2));
         INSERT INTO fixed SELECT i, i, i, '[1,2]' FROM generate_series(1, 3) i""")
     api, before = attach(node, sql, "fixed"), sql("TABLE fixed")
@@ -82,10 +82,3 @@ def unknown_keys(node, sql):
     api(DELETE, {"filter": {"must_not": {"has_vector": ""}}})
     api(DELETE, {"filter": {"should": [among("old", 2), one]}})
     same(api.ids(), [2, 3])
-
-
-CASES = {
-    "filters see the id column": id_column,
-    "a member wins over the id column and over a hidden one": beside_members,
-    "an unknown key may narrow a write, but not widen it": unknown_keys,
-}

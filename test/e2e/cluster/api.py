@@ -12,10 +12,10 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from urllib.parse import quote
 
+import pytest
 import schema
-import tap
 from grpc_call import grpc_call
-from peers import Cluster, Peer, wait_for_agreement, wait_until
+from peers import Peer, wait_for_agreement, wait_until
 from tap import same
 
 VECTORS = {"vectors": {"size": 2, "distance": "Dot"}}
@@ -61,7 +61,12 @@ def metrics(peer):
     return {name: float(value) for name, _, value in lines}
 
 
-def single_node(node):
+@pytest.fixture(scope="session", autouse=True)
+def schema_check():
+    Peer.request = with_schema_check(Peer.request)
+
+
+def test_a_single_node_says_that_it_has_no_cluster(node):
     same(node.get("/cluster"), {"status": "disabled"})
     reads = [("GET", path, None) for path in (KEYS, f"{KEYS}/k", "/cluster/telemetry", "/cluster/rebalance")]
     for request in [*CHANGES, *reads]:
@@ -82,7 +87,7 @@ def single_node(node):
     node.stop()
 
 
-def status(*peers):
+def test_get_cluster_tells_the_roles(peers):
     views = {peer.id: peer.get("/cluster") for peer in peers}
     for peer, view in views.items():
         same(view["status"], "enabled")
@@ -92,7 +97,7 @@ def status(*peers):
     all_see(peers, "/readyz", "all shards are ready")
 
 
-def placement(*peers):
+def test_a_collection_gets_one_shard_on_each_peer(peers):
     same(peers[1].put("/collections/c", VECTORS), True)
     peers[2].put("/collections/c/points?wait=true", POINTS)
     infos = {peer.id: peer.get("/collections/c/cluster") for peer in peers}
@@ -106,7 +111,7 @@ def placement(*peers):
     refused(peers[0].request("GET", "/collections/none/cluster"), 404, "Collection `none` doesn't exist!")
 
 
-def over_grpc(a, b, c):
+def test_grpc_shows_and_changes_the_same_cluster(a, b, c):
     info = b.get("/collections/c/cluster")
     wanted = f"peer_id: {b.id} shard_count: 3"
     for kind in ("local_shards", "remote_shards"):
@@ -138,7 +143,7 @@ def with_raft_info(peers, read):
     return wait_until(unchanged_state)
 
 
-def monitoring(*peers):
+def test_metrics_and_telemetry_agree_with_get_cluster(peers):
     all_metrics, rafts = with_raft_info(peers, lambda: [metrics(peer) for peer in peers])
     for peer, found in zip(peers, all_metrics, strict=True):
         raft = rafts[peer.id]
@@ -161,7 +166,8 @@ def monitoring(*peers):
     same(sum(metrics(peer)['collection_points{id="c"}'] for peer in peers), 60)
 
 
-def telemetry_by_level(a, *others):
+def test_each_level_of_telemetry_adds_to_the_clusters_part(peers):
+    a, *others = peers
     a.put(f"{KEYS}/customer", "acme")
     names = {"enabled", "resharding_enabled"}
     for level, added in enumerate(
@@ -196,7 +202,7 @@ def responsive(report):
     return {int(peer_id) for peer_id, peer in peers.items() if peer["responsive"]}
 
 
-def cluster_telemetry(*peers):
+def test_cluster_telemetry_joins_what_each_peer_reports(peers):
     points = {peer.id: peer.get("/collections/c/cluster")["local_shards"][0]["points_count"] for peer in peers}
     for asked in peers:
         same(asked.get("/cluster/telemetry")["collections"], {"c": {"id": "c"}})
@@ -211,7 +217,7 @@ def cluster_telemetry(*peers):
     refused(peers[0].request("GET", "/cluster/telemetry?timeout=0"), 422, "timeout")
 
 
-def telemetry_for_a_token(a, *_):
+def test_it_shows_a_token_only_its_collections(a):
     def encoded(data):
         return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
 
@@ -224,7 +230,7 @@ def telemetry_for_a_token(a, *_):
     a.delete("/collections/mine")
 
 
-def telemetry_beside_frozen_processes(a, b, c):
+def test_it_waits_for_no_postgresql_and_leaves_out_a_frozen_peer(a, b, c):
     b.freeze(b.postgres_pid())
     c.freeze()
     try:
@@ -237,7 +243,15 @@ def telemetry_beside_frozen_processes(a, b, c):
     wait_for_agreement((a, b, c))
 
 
-def recent_settings(a, b, c):
+def test_a_changed_configuration_holds_on_all_peers(a, b, c):
+    c.patch(
+        "/collections/c", {"hnsw_config": {"m": 20}, "strict_mode_config": {"enabled": True, "max_query_limit": 70}}
+    )
+    all_see((a, b), "/collections/c", 20, lambda info: info["config"]["hnsw_config"]["m"])
+    refused(a.request("POST", "/collections/c/points/scroll", {"limit": 71}), 400, "71 > 70")
+
+
+def test_so_do_the_settings_of_qdrant_1_21(a, b, c):
     hnsw = {"indexing_effort": "high", "indexing_algorithm": "hnsw"}
     settings = {"hnsw_config": hnsw, "id_tracker": {"memory": "cold"}, "rescoring_strategy": "by_shard"}
     index = {"type": "text", "tokenizer": "code", "scoring": {"type": "bm25"}, "nested": "o[]"}
@@ -252,15 +266,7 @@ def recent_settings(a, b, c):
     a.delete("/collections/recent")
 
 
-def configuration(a, b, c):
-    c.patch(
-        "/collections/c", {"hnsw_config": {"m": 20}, "strict_mode_config": {"enabled": True, "max_query_limit": 70}}
-    )
-    all_see((a, b), "/collections/c", 20, lambda info: info["config"]["hnsw_config"]["m"])
-    refused(a.request("POST", "/collections/c/points/scroll", {"limit": 71}), 400, "71 > 70")
-
-
-def aliases(a, b, c):
+def test_aliases_are_shared(a, b, c):
     a.post("/collections/aliases", {"actions": [{"create_alias": {"collection_name": "c", "alias_name": "x"}}]})
     b.post("/collections/aliases", {"actions": [{"rename_alias": {"old_alias_name": "x", "new_alias_name": "y"}}]})
     all_see((c, a), "/aliases", {"aliases": [{"alias_name": "y", "collection_name": "c"}]})
@@ -269,14 +275,14 @@ def aliases(a, b, c):
     all_see((a, b), "/aliases", {"aliases": []})
 
 
-def payload_indexes(a, b, c):
+def test_payload_indexes_are_shared(a, b, c):
     b.put("/collections/c/index?wait=true", {"field_name": "n", "field_schema": "integer"})
     all_see((a, c), "/collections/c", {"n": {"data_type": "integer", "points": 60}}, lambda i: i["payload_schema"])
     c.delete("/collections/c/index/n?wait=true")
     all_see((a, b), "/collections/c", {}, lambda info: info["payload_schema"])
 
 
-def vector_names(a, b, c):
+def test_vector_names_are_shared(a, b, c):
     query = {"query": [1], "using": "extra", "limit": 60}
     a.put("/collections/c/vectors/extra", {"dense": {"size": 1, "distance": "Dot"}})
     b.put(
@@ -288,7 +294,7 @@ def vector_names(a, b, c):
         refused(peer.request("POST", "/collections/c/points/query", query), 400, "extra")
 
 
-def metadata_keys(a, b, c):
+def test_metadata_keys_are_shared_and_bounded(a, b, c):
     values = {"owner": "ops", "a/b 'ü\"\0": {"n": [2**64 - 1, 1.5, None, "\0"]}, "large": "x" * (2**20 - 2)}
     for key, value in values.items():
         same(a.put(f"{KEYS}/{quote(key, safe='')}?wait=true", value), True)
@@ -305,7 +311,7 @@ def metadata_keys(a, b, c):
     same((a.get(f"{KEYS}/owner"), a.delete(f"{KEYS}/owner")), (None, True))
 
 
-def quotas(*peers):
+def test_quotas_are_shared_and_show_each_peers_usage(peers):
     config = {
         "enabled": False,
         "max_resident_memory_percent": 99,
@@ -317,7 +323,7 @@ def quotas(*peers):
     all_see(peers, "/quotas", {str(peer.id) for peer in peers}, lambda result: set(result["peers"]))
 
 
-def concurrent_creation(*peers):
+def test_one_of_six_concurrent_creations_wins(peers):
     def create(size):
         return peers[size % 3].request("PUT", "/collections/race", {"vectors": {"size": size, "distance": "Dot"}})
 
@@ -328,11 +334,11 @@ def concurrent_creation(*peers):
     same([peer.delete("/collections/race") for peer in peers], [True, False, False])
 
 
-def disabled_features(a, *_):
+def test_a_disabled_feature_is_refused_by_name(a):
     refused(a.request("POST", "/collections/c/cluster", {"start_resharding": {"direction": "up"}}), 400, "esharding")
 
 
-def access(*peers):
+def test_a_read_only_key_changes_nothing(peers):
     for peer in peers:
         for path in ("/cluster", KEYS, "/cluster/rebalance", "/collections/c/cluster"):
             same(peer.request("GET", path, headers={}).status, 401, path)
@@ -341,7 +347,7 @@ def access(*peers):
             same(peer.request(method, path, body, {"api-key": "reader"}).status, 403, path)
 
 
-def dead_peer(a, b, c):
+def test_monitoring_works_beside_a_dead_peer(a, b, c):
     c.kill()
     wait_until(lambda: c.uri in a.get("/cluster")["message_send_failures"], "failures of the link")
     assert a.request("POST", "/collections/c/points/count", {}).status == 500
@@ -353,7 +359,7 @@ def dead_peer(a, b, c):
     same(len(a.get("/collections/c/cluster")["remote_shards"]), 2)
 
 
-def creation_beside_dead_peer(a, b, c):
+def test_a_returning_peer_adopts_the_last_of_several_re_creations(a, b, c):
     for size in range(5, 1, -1):
         b.delete("/collections/c")
         a.put("/collections/c", {"vectors": {"size": size, "distance": "Dot"}})
@@ -366,7 +372,7 @@ def creation_beside_dead_peer(a, b, c):
     wait_until(lambda: not a.get("/cluster")["message_send_failures"], "the link to recover")
 
 
-def removal(a, b, c):
+def test_a_peer_with_shards_is_removed_only_by_force(a, b, c):
     a.put("/collections/spread", VECTORS)
     same(a.delete("/cluster/peer/5"), True)
     refused(a.request("DELETE", "/cluster/peer/third"), 400, "`third`")
@@ -382,7 +388,7 @@ def removal(a, b, c):
     same((responsive(a.get("/cluster/telemetry")), responsive(c.get("/cluster/telemetry"))), ({a.id, b.id}, {c.id}))
 
 
-def no_majority(a, b, _):
+def test_without_a_majority_changes_end_at_their_timeout(a, b):
     b.kill()
     text = "Waiting for consensus operation commit failed. Timeout set at: 1 seconds"
     alias = {"actions": [{"create_alias": {"collection_name": "c", "alias_name": "x"}}]}
@@ -399,40 +405,3 @@ def no_majority(a, b, _):
     same(a.get("/readyz"), "all shards are ready")
     same(responsive(a.get("/cluster/telemetry")), {a.id})
     wait_until(lambda: metrics(a)["cluster_has_leader"] == 0, "the peer to miss its leader")
-
-
-def main():
-    Peer.request = with_schema_check(Peer.request)
-    with Cluster(SETTINGS) as cluster:
-        cluster.case("a single node says that it has no cluster", single_node, cluster.single().start())
-        peers = cluster.start(3)
-        for name, function in (
-            ("GET /cluster tells the roles", status),
-            ("a collection gets one shard on each peer", placement),
-            ("gRPC shows and changes the same cluster", over_grpc),
-            ("metrics and telemetry agree with GET /cluster", monitoring),
-            ("each level of /telemetry adds to the cluster's part", telemetry_by_level),
-            ("/cluster/telemetry joins what each peer reports", cluster_telemetry),
-            ("it shows a token only its collections", telemetry_for_a_token),
-            ("it waits for no PostgreSQL, and leaves out a frozen peer", telemetry_beside_frozen_processes),
-            ("a changed configuration holds on all peers", configuration),
-            ("so do the settings of Qdrant 1.21", recent_settings),
-            ("aliases are shared", aliases),
-            ("payload indexes are shared", payload_indexes),
-            ("vector names are shared", vector_names),
-            ("metadata keys are shared and bounded", metadata_keys),
-            ("quotas are shared and show each peer's usage", quotas),
-            ("one of six concurrent creations wins", concurrent_creation),
-            ("a disabled feature is refused by name", disabled_features),
-            ("a read-only key changes nothing", access),
-            ("monitoring works beside a dead peer", dead_peer),
-            ("a returning peer adopts the last of several re-creations", creation_beside_dead_peer),
-            ("a peer with shards is removed only by force", removal),
-            ("without a majority, changes end at their timeout", no_majority),
-        ):
-            cluster.case(name, function, *peers)
-    tap.finish()
-
-
-if __name__ == "__main__":
-    main()

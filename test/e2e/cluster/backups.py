@@ -13,11 +13,12 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pytest
+
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "snapshots"))
 
 import samples
-import tap
-from peers import Cluster, open_transaction, send_signal, wait_until
+from peers import open_transaction, send_signal, wait_until
 from samples import all_points, same_points
 from tap import same
 from transfers import download, file_in, refused, require_no_leftovers, snapshot_of
@@ -25,6 +26,7 @@ from transfers import download, file_in, refused, require_no_leftovers, snapshot
 BACKUPS = "/cluster/snapshots"
 SMALL = {"vectors": {"size": 2, "distance": "Euclid"}, "shard_number": 3, "replication_factor": 2}
 SESSIONS = "SELECT pid FROM pg_stat_activity WHERE application_name = 'vecextd snapshots'"
+SETTINGS = {"cluster.resharding_enabled": True}
 
 
 def create(peer, name, count=30, **config):
@@ -86,7 +88,25 @@ def clear(*nodes):
             node.delete(f"/collections/{name}?timeout=60")
 
 
-def a_backup_moves_between_three_peers_and_one_node(peers, single):
+@pytest.fixture(scope="session")
+def single(cluster):
+    return cluster.single(name="apart").launch()
+
+
+@pytest.fixture(scope="session")
+def peers(cluster, single):
+    peers = cluster.start(3)
+    single.wait_ready()
+    return peers
+
+
+@pytest.fixture(autouse=True)
+def no_data(peers, single):
+    clear(peers[0], single)
+    delete_stored(peers)
+
+
+def test_a_backup_moves_between_three_peers_and_one_node(peers, single):
     a, b, _ = peers
     samples.fill(a, "whole", random.Random(1), shard_number=3, replication_factor=2)
     a.put("/collections/whole/index?wait=true", {"field_name": "group", "field_schema": "integer"})
@@ -126,7 +146,7 @@ def back_up_with_a_slow_leader(peers, acknowledged):
     return wanted, backup.result()
 
 
-def a_backup_has_no_write_without_the_earlier_ones(peers, single):
+def test_a_backup_has_no_write_without_the_earlier_ones(peers, single):
     """Each of the writes goes to another peer and collection, and begins after the last was acknowledged."""
     done, acknowledged = threading.Event(), []
 
@@ -154,7 +174,7 @@ def a_backup_has_no_write_without_the_earlier_ones(peers, single):
         same(found, list(range(max(least, len(found)))))
 
 
-def psql_restores_points_keys_and_aliases_in_place(peers, single):
+def test_psql_restores_points_keys_and_aliases_in_place(peers, single):
     a, b, _ = peers
     create(a, "keys", 0, sharding_method="custom", shard_number=1)
     a.put("/collections/keys/shards", {"shard_key": "x", "replication_factor": 3})
@@ -178,7 +198,7 @@ def psql_restores_points_keys_and_aliases_in_place(peers, single):
     b.delete(f"/snapshots/{name}")
 
 
-def keys_keep_their_replicas_and_placement(peers, _):
+def test_keys_keep_their_replicas_and_placement(peers):
     a, b, c = peers
     create(a, "keys", 0, sharding_method="custom", shard_number=1, replication_factor=1)
     for key, settings in (("gold", {"replication_factor": 3}), ("eu", {"shards_number": 2, "placement": [b.id]})):
@@ -195,7 +215,7 @@ def keys_keep_their_replicas_and_placement(peers, _):
     same(ids_in(a, "keys", shard_key="eu"), list(range(5)))
 
 
-def what_does_not_fit_changes_nothing(peers, single):
+def test_what_does_not_fit_changes_nothing(peers, single):
     a = peers[0]
     create(a, "first", shard_number=1)
     create(a, "second")
@@ -219,7 +239,7 @@ def what_does_not_fit_changes_nothing(peers, single):
     refused(a.request("POST", f"{BACKUPS}?wait=false"), 400, "split")
 
 
-def backups_of_all_peers_take_turns(peers, _):
+def test_backups_of_all_peers_take_turns(peers):
     long = "c" * 200  # its entry needs a second header
     create(peers[0], long)
     with ThreadPoolExecutor() as pool:
@@ -242,7 +262,7 @@ def stuck_backup(asked, leader):
         yield backup
 
 
-def a_change_meanwhile_starts_the_backup_again(peers, single):
+def test_a_change_meanwhile_starts_the_backup_again(peers, single):
     a, b, _ = peers
     for name in ("a", "gone"):
         create(a, name, replication_factor=1)
@@ -253,7 +273,7 @@ def a_change_meanwhile_starts_the_backup_again(peers, single):
     same((names(single), ids_in(single, "a")), (["a"], list(range(30))))
 
 
-def a_restore_excludes_backups_and_other_restores(peers, _):
+def test_a_restore_excludes_backups_and_other_restores(peers):
     a, b, c = peers
     create(a, "c", replication_factor=1)
     data = back_up(a)
@@ -265,7 +285,7 @@ def a_restore_excludes_backups_and_other_restores(peers, _):
     restoring.result()
 
 
-def a_dead_peer_leaves_nothing_and_is_replaced(peers, single):
+def test_a_dead_peer_leaves_nothing_and_is_replaced(peers, single):
     a, b, c = peers
     create(a, "a", replication_factor=1)
     create(a, "replicated")
@@ -296,7 +316,7 @@ def a_dead_peer_leaves_nothing_and_is_replaced(peers, single):
     require_no_leftovers(c)
 
 
-def the_schedule_keeps_the_newest_and_moves_to_another_peer(peers, _):
+def test_the_schedule_keeps_the_newest_and_moves_to_another_peer(peers):
     other, first, second = sorted(peers, key=lambda peer: peer.id)
     create(other, "c", replication_factor=3, shard_number=1)
     manual = first.post(BACKUPS)["name"]
@@ -328,31 +348,3 @@ def delete_stored(peers):
     for peer in peers:
         for name in stored(peer):
             peer.delete(f"/snapshots/{name}")
-
-
-def play(scene, peers, single):
-    clear(peers[0], single)
-    delete_stored(peers)
-    scene(peers, single)
-
-
-if __name__ == "__main__":
-    with Cluster({"cluster.resharding_enabled": True}) as cluster:
-        apart = cluster.single(name="apart").launch()
-        three = cluster.start(3)
-        apart.wait_ready()
-        for function in (
-            a_backup_moves_between_three_peers_and_one_node,
-            a_backup_has_no_write_without_the_earlier_ones,
-            psql_restores_points_keys_and_aliases_in_place,
-            keys_keep_their_replicas_and_placement,
-            what_does_not_fit_changes_nothing,
-            backups_of_all_peers_take_turns,
-            a_change_meanwhile_starts_the_backup_again,
-            a_restore_excludes_backups_and_other_restores,
-            a_dead_peer_leaves_nothing_and_is_replaced,
-            the_schedule_keeps_the_newest_and_moves_to_another_peer,
-        ):
-            if os.environ.get("SCENES", "") in function.__name__:
-                cluster.case(function.__name__.replace("_", " "), play, function, three, apart)
-    tap.finish()

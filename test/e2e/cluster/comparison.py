@@ -10,14 +10,15 @@ import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
-import tap
-from peers import PATIENCE, REPO, Cluster, open_transaction, wait_until
+import pytest
+from peers import PATIENCE, REPO, open_transaction, wait_until
 from replicated import Replicated
 from tap import same
 
 UUID = "ffffffff-ffff-ffff-ffff-ffffffffffff"
 IDS = [*range(0, 4400, 2), 2**64 - 1, UUID]  # three pages
 DAMAGED = [0, 7, 2046, 2048, 3000, UUID]
+SETTINGS = {"cluster.replica_timeout_ms": 60000}  # no replica is evicted while a case holds a lock
 
 
 def upsert(peer, collection, ids):
@@ -44,7 +45,7 @@ def metric(peer, collection):
     return int(re.search(rf'collection_differing_points{{id="{collection}"}} (\d+)', peer.get("/metrics"))[1])
 
 
-def repair(keep):
+def repair(peers, a, keep):
     page = (REPO / "docs/cluster/comparing-replicas.md").read_text()
     script = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)[-1].replace("http://a:6333", a.url)
     damaged = " ".join(str(peer.id) for peer in peers if peer.id != keep)
@@ -54,7 +55,7 @@ def repair(keep):
 
 
 @contextlib.contextmanager
-def writers():
+def writers(peers, docs):
     """They add, change and delete the same few points, on every page."""
     stop = threading.Event()
 
@@ -74,7 +75,14 @@ def writers():
             writer.result()
 
 
-def equal_replicas():
+@pytest.fixture(scope="session", autouse=True)
+def docs(peers):
+    docs = Replicated(peers, "docs", hnsw_config={"m": 0})
+    upsert(peers[0], docs, IDS)
+    return docs
+
+
+def test_equal_replicas_have_one_digest_whichever_peer_is_asked(peers, a, b, docs):
     shard = compare(a, docs)
     same((shard["status"], shard["differing_points"], shard["leader"]), ("equal", 0, docs.roles()[0].id))
     same(by_peer(shard, "points"), {peer.id: len(IDS) for peer in peers})
@@ -82,7 +90,7 @@ def equal_replicas():
     same(compare(b, docs), shard)
 
 
-def bad_requests():
+def test_bad_parameters_and_a_timeout_get_errors(a, b, docs):
     for query, status in {"shard_id=1": 404, f"shard_id={2**32}": 404, "shard_id=x": 400, "limit=10001": 422}.items():
         same(a.request("GET", f"{docs.path}/inspect/replicas?{query}").status, status, query)
     same(a.request("GET", "/collections/none/inspect/replicas").status, 404)
@@ -90,7 +98,7 @@ def bad_requests():
         same(a.request("GET", f"{docs.path}/inspect/replicas?timeout=1").status, 408)
 
 
-def held_update():
+def test_an_update_that_a_follower_has_yet_to_commit_is_no_damage(a, docs):
     leader, follower, _ = docs.roles()
     with ThreadPoolExecutor() as pool, open_transaction(follower, f"LOCK {docs.table()} IN SHARE MODE"):
         update = pool.submit(upsert, leader, docs, [5])
@@ -101,7 +109,7 @@ def held_update():
     docs.wait_until_equal()
 
 
-def damaged_leader():
+def test_missing_added_and_changed_rows_of_a_leader_are_named(docs):
     leader, follower, other = docs.roles()
     leader.psql(f"""
         DELETE FROM {docs.table()} WHERE id IN ('0', '{UUID}');
@@ -118,30 +126,30 @@ def damaged_leader():
     same((named(shard), shard["differing_points"]), (DAMAGED[:2], len(DAMAGED)))
 
 
-def beside_writers():
+def test_exactly_those_are_named_while_clients_write(peers, a, docs):
     operations = set()
-    with writers():
+    with writers(peers, docs):
         while len(operations) < 15:
             shard = compare(random.choice(peers), docs)
             same(named(shard), DAMAGED)
             operations.add(by_peer(shard, "operation")[a.id])
 
 
-def repaired_from_the_minority():
+def test_the_manuals_commands_repair_all_from_the_chosen_replica(peers, a, docs):
     """The replica that would lead next is damaged too."""
     keep, heir = sorted(docs.roles()[1:], key=lambda peer: peer.id)
     heir.psql(f"DELETE FROM {docs.table()} WHERE id < '3000'")
     shard = compare(a, docs)
     assert shard["differing_points"] > 1500 and len(named(shard)) == 100, shard["differing_points"]
-    assert "Peer 1 does not exist" in repair(1).stdout
-    done = repair(keep.id)
+    assert "Peer 1 does not exist" in repair(peers, a, 1).stdout
+    done = repair(peers, a, keep.id)
     same(done.returncode, 0, done.stdout + done.stderr)
     docs.wait_until_equal()
     wait_until(lambda: not any(metric(peer, docs) for peer in peers), "the end of the alert")
     same(by_peer(compare(a, docs), "digest"), {peer.id: by_peer(shard, "digest")[keep.id] for peer in peers})
 
 
-def kinds_of_vectors():
+def test_every_kind_of_vector_is_compared(peers, a, b):
     plain = {"size": 2, "distance": "Dot"}
     vectors = {
         "half": plain | {"datatype": "float16"},
@@ -163,7 +171,7 @@ def kinds_of_vectors():
     kinds.drop()
 
 
-def several_shards():
+def test_shards_share_the_limit_and_one_can_be_chosen(peers, a):
     spread = Replicated(peers, "spread", shard_number=3, replication_factor=2)
     upsert(a, spread, range(60))
     for shard in (0, 2):
@@ -175,7 +183,7 @@ def several_shards():
     spread.drop()
 
 
-def in_the_background():
+def test_a_leader_finds_damage_without_a_request(docs):
     leader, follower, _ = docs.roles()
     follower.psql(f"DELETE FROM {docs.table()} WHERE id = '10'")
     leader.settings["cluster.compare_replicas_sec"] = 1
@@ -184,14 +192,15 @@ def in_the_background():
     wait_until(lambda: "the replicas of shard 0 differ in 1 points" in leader.log(), "the log")
 
 
-def older_peer():
+@pytest.mark.only_if(os.environ.get("VECEXTD_BEFORE"))
+def test_an_older_peer_is_reported_as_such(cluster, peers, a):
     old = cluster.peer(bootstrap=a)
     old.program = os.path.abspath(os.environ["VECEXTD_BEFORE"])
     shard = compare(a, Replicated([*peers, old.start()], "mixed"))
     assert shard["status"] == "incomplete" and "older version" in by_peer(shard, "error")[old.id], shard
 
 
-def dead_peer():
+def test_a_dead_peer_is_reported_and_its_damage_is_not_forgotten(docs):
     leader, damaged, other = docs.roles()
     damaged.kill()
     shard = compare(leader, docs)
@@ -201,31 +210,10 @@ def dead_peer():
     same(named(compare(leader, docs)), [12])
 
 
-def single_node():
+def test_a_single_node_answers_too_but_not_to_a_read_only_key(cluster, docs):
     node = cluster.single({"service.api_key": "all", "service.read_only_api_key": "read"}).start()
     node.put(docs.path, {"vectors": {"v": {"size": 2, "distance": "Dot"}}})
     upsert(node, docs, range(3))
     shard = compare(node, docs)
     same((shard["status"], list(by_peer(shard, "points").values())), ("equal", [3]))
     same(node.request("GET", f"{docs.path}/inspect/replicas", headers={"api-key": "read"}).status, 403)
-
-
-# No replica is evicted while a case holds a lock.
-with Cluster({"cluster.replica_timeout_ms": 60000}) as cluster:
-    a, b, c = peers = cluster.start(3)
-    docs = Replicated(peers, "docs", hnsw_config={"m": 0})
-    upsert(a, docs, IDS)
-    cluster.case("equal replicas have one digest, whichever peer is asked", equal_replicas)
-    cluster.case("bad parameters and a timeout get errors", bad_requests)
-    cluster.case("an update that a follower has yet to commit is no damage", held_update)
-    cluster.case("missing, added and changed rows of a leader are named", damaged_leader)
-    cluster.case("exactly those are named while clients write", beside_writers)
-    cluster.case("the manual's commands repair all from the chosen replica", repaired_from_the_minority)
-    cluster.case("every kind of vector is compared", kinds_of_vectors)
-    cluster.case("shards share the limit, and one can be chosen", several_shards)
-    cluster.case("a leader finds damage without a request", in_the_background)
-    if os.environ.get("VECEXTD_BEFORE"):
-        cluster.case("an older peer is reported as such", older_peer)
-    cluster.case("a dead peer is reported, and its damage is not forgotten", dead_peer)
-    cluster.case("a single node answers too, but not to a read-only key", single_node)
-tap.finish()

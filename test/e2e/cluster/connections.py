@@ -11,10 +11,10 @@ import struct
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
-import tap
+import pytest
 from commands import refusal
 from external_postgres import Database
-from peers import HOST, Cluster, open_transaction, process_tree, send_signal, wait_until
+from peers import HOST, open_transaction, process_tree, send_signal, wait_until
 from replicated import INDEXED
 from tap import same
 
@@ -73,7 +73,18 @@ def upsert(node):
     node.put(f"{C}/points?wait=true", {"points": [{"id": 1, "vector": [1, 1]}]})
 
 
-def the_start_gets_past_silent_hosts(node, database):
+@pytest.fixture(scope="session")
+def database(cluster):
+    with Database(cluster.directory / "db") as database:
+        yield database
+
+
+@pytest.fixture(scope="session")
+def node(cluster):
+    return cluster.single({"postgres.wait_for_server_ms": 60_000})
+
+
+def test_the_start_gets_past_silent_hosts(node, database):
     """One takes connections and says nothing. The other drops packets. A service file names them."""
     with socket.create_server((HOST, 0)) as mute:
         ports = f"{mute.getsockname()[1]},{Relay(database.primary).vanish().port},5432"
@@ -86,7 +97,7 @@ def the_start_gets_past_silent_hosts(node, database):
         node.stop().settings["postgres.url"] = database.url
 
 
-def errors_name_the_host_or_the_option(node, database):
+def test_errors_name_the_host_or_the_option(node, database):
     port = Relay(database.primary).vanish().port
     for options, wanted in (
         (f"host={HOST} port={port}", f"does not answer at {HOST}, port {port}"),
@@ -98,7 +109,7 @@ def errors_name_the_host_or_the_option(node, database):
         assert wanted in text, text
 
 
-def index_builds_outlast_statement_timeout(node, database):
+def test_index_builds_outlast_statement_timeout(node, database):
     """A payload index is built in a transaction, and a graph concurrently."""
 
     def wait_beyond_timeout():
@@ -120,7 +131,8 @@ def index_builds_outlast_statement_timeout(node, database):
     assert "m='7'" in node.psql("SELECT definition FROM qdrant_storage.collection_indexes WHERE is_valid")
 
 
-def a_late_cancel_finds_its_session_closed(node, database):
+@pytest.mark.long
+def test_a_late_cancel_finds_its_session_closed(node, database):
     """Only the postmaster is frozen. So the cancel stays on its way, while lock_timeout ends the statement."""
     node.settings["postgres.url"] = f"{database.url} options=-clock_timeout=5s"
     same(search(node.restart()), 200)
@@ -133,14 +145,15 @@ def a_late_cancel_finds_its_session_closed(node, database):
     same(search(node), 200)
 
 
-def a_frozen_server_stops_neither_timeouts_nor_the_shutdown(node, database):
+def test_a_frozen_server_stops_neither_timeouts_nor_the_shutdown(node, database):
     same(search(node), 200)
     with frozen(process_tree(postmaster(database))):
         same(search(node, 1), 408)
         node.stop()
 
 
-def a_running_node_leaves_a_host_that_vanishes(node, database):
+@pytest.mark.long
+def test_a_running_node_leaves_a_host_that_vanishes(node, database):
     """The update has an open connection and no deadline. No timeout is configured."""
     relay = Relay(database.primary)
     node.settings["postgres.url"] = f"{database.url} host={HOST},{database.primary.socket} port={relay.port},5432"
@@ -152,21 +165,3 @@ def a_running_node_leaves_a_host_that_vanishes(node, database):
         node.wait_ready()
     update.result()
     same(search(node), 200)
-
-
-SLOW = (a_late_cancel_finds_its_session_closed, a_running_node_leaves_a_host_that_vanishes)
-
-with Cluster() as cluster, Database(cluster.directory / "db") as external:
-    single = cluster.single({"postgres.wait_for_server_ms": 60_000})
-    for case in (
-        the_start_gets_past_silent_hosts,
-        errors_name_the_host_or_the_option,
-        index_builds_outlast_statement_timeout,
-        a_late_cancel_finds_its_session_closed,
-        a_frozen_server_stops_neither_timeouts_nor_the_shutdown,
-        a_running_node_leaves_a_host_that_vanishes,
-    ):
-        name = case.__name__.replace("_", " ")
-        if case not in SLOW or tap.in_long_run(name):
-            cluster.case(name, case, single, external)
-tap.finish()

@@ -8,8 +8,8 @@ import shutil
 import signal
 import subprocess
 
-import tap
-from peers import Cluster, wait_for_agreement, wait_until
+import pytest
+from peers import wait_for_agreement, wait_until
 from tap import same
 
 ETCD = shutil.which("etcd")
@@ -37,7 +37,7 @@ def is_refused(peer, text, *flags):
     same(files(peer), before)
 
 
-def wait_for_series(minor):
+def wait_for_series(peers, minor):
     for peer in peers:
         database = peer.storage / "consensus/data/member/snap/db"
         wait_until(lambda file=database: f"clusterVersion3.{minor}.0".encode() in file.read_bytes(), "etcd's commit")
@@ -47,8 +47,8 @@ def failure(peer):
     return peer.get("/cluster")["consensus_thread_status"].get("err", "")
 
 
-def unsafe_steps():
-    wait_for_series(MINOR)
+def test_an_unsafe_version_is_refused_before_it_touches_the_data(peers, c):
+    wait_for_series(peers, MINOR)
     record = c.stop().storage / "consensus/etcd-version"
     assert record.read_text().startswith(f"3.{MINOR}.")
     record.unlink()  # version 0.2.0 wrote none
@@ -56,40 +56,31 @@ def unsafe_steps():
     is_refused(install(c, version="3.3.27"), "needs etcd 3.4 or later", "--reinit")
 
 
-def etcd_that_cannot_start():
+def test_a_peer_is_not_ready_until_its_etcd_can_start(peers, a, b, c):
     install(c, "false").launch().wait_ready("/livez")
     wait_until(lambda: "exit status 1" in failure(c), "the reason")
     same([peer.request("GET", "/readyz").status for peer in peers], [200, 200, 503])
     wait_for_agreement([a, b, install(c).wait_ready()])
 
 
-def replaced_while_running():
+def test_a_program_that_is_replaced_under_a_running_peer_is_checked_too(a, b, c):
     os.kill(install(c, version=f"3.{MINOR + 2}.0").etcd_pid(), signal.SIGKILL)
     wait_until(lambda: "cannot skip a version" in failure(c), "the reason")
     same(c.request("GET", "/readyz").status, 503)
     wait_for_agreement([a, b, install(c).wait_ready()])
 
 
-def there_and_back(newer):
+@pytest.mark.only_if(os.environ.get("NEXT_ETCD"))
+def test_a_cluster_goes_to_the_next_series_and_back_by_reinit(peers, a, b, c):
+    newer = os.path.abspath(os.environ["NEXT_ETCD"])
     a.put("/collections/kept?timeout=60", {})
     a.put("/collections/kept/points?wait=true", {"points": [{"id": n, "vector": {}} for n in range(30)]})
     for peer, program in ((c, newer), (c, ETCD), (a, newer), (b, newer), (c, newer)):
         install(peer.stop(), program).start()
         wait_for_agreement(peers)
-    wait_for_series(MINOR + 1)
+    wait_for_series(peers, MINOR + 1)
     is_refused(install(c.stop()), f"run 3.{MINOR + 1} again")
     b.stop()
     a.stop()
     wait_for_agreement([install(peer).start("--reinit") for peer in peers])
     wait_until(lambda: c.post("/collections/kept/points/count", {})["count"] == 30, "the points")
-
-
-with Cluster() as cluster:
-    a, b, c = peers = cluster.start(3)
-    cluster.case("an unsafe version is refused before it touches the data", unsafe_steps)
-    cluster.case("a peer is not ready until its etcd can start", etcd_that_cannot_start)
-    cluster.case("a program that is replaced under a running peer is checked too", replaced_while_running)
-    name = "a cluster goes to the next series, and back by --reinit"
-    if os.environ.get("NEXT_ETCD"):
-        cluster.case(name, there_and_back, os.path.abspath(os.environ["NEXT_ETCD"]))
-tap.finish()

@@ -1,7 +1,8 @@
-# failover.py: replicas fail and return, one scene at a time. SCENES=TEXT runs those whose names contain TEXT.
+# failover.py: replicas fail and return, one scene at a time.
 #
 # Each scene gets a new shard with a replica on each of three peers. Afterwards all replicas must
 # be active and equal, and must have every acknowledged point.
+# The fault of a long scene also occurs in another one, or on the leader.
 
 import contextlib
 import http.client
@@ -11,6 +12,7 @@ import signal
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 import sandbox
 import tap
 from peers import open_transaction, wait_for_agreement, wait_until
@@ -97,7 +99,49 @@ def wait_for_blocked_statement(peer):
     wait_until(lambda: peer.psql(waiting), f"a statement that waits on {peer}")
 
 
-def follower_is_killed(shard, leader, follower, other):
+def new_shard(request, peers, final_steps):
+    wait_for_agreement(peers)
+    shard = Shard(peers, request.node.name[:40])
+    final_steps.append(lambda: check_and_drop(shard))
+    return shard
+
+
+def check_and_drop(shard):
+    shard.wait_until_equal()
+    for peer in shard.peers:
+        shard.check_values(peer)
+    shard.check_indexes()
+    shard.drop()
+
+
+@pytest.fixture(scope="session")
+def cluster():
+    with sandbox.SandboxCluster(sandbox.enter()) as cluster:
+        yield cluster
+
+
+@pytest.fixture
+def shard(request, cluster, inherited_peers, final_steps):
+    if not inherited_peers:
+        inherited_peers += cluster.start(3)
+    return new_shard(request, inherited_peers, final_steps)
+
+
+@pytest.fixture
+def can_cut(cluster):
+    if cluster.cannot_cut:
+        pytest.skip(cluster.cannot_cut)
+
+
+@pytest.fixture
+def can_fill(cluster):
+    if cluster.cannot_fill:
+        pytest.skip(cluster.cannot_fill)
+
+
+@pytest.mark.long
+def test_a_follower_is_killed_and_no_update_fails(shard):
+    leader, follower, other = shard.roles()
     with shard.load(leader, other):
         follower.kill()
         shard.write(other, [1], "second")
@@ -106,7 +150,8 @@ def follower_is_killed(shard, leader, follower, other):
     follower.start()
 
 
-def leader_is_killed(shard, leader, follower, other):
+def test_the_leader_is_killed_and_no_update_fails(shard):
+    leader, follower, other = shard.roles()
     with shard.load(follower, other):
         leader.kill()
         shard.write(other, [1], "second")
@@ -116,30 +161,17 @@ def leader_is_killed(shard, leader, follower, other):
     leader.start()
 
 
-def peer_is_given_up(shard, leader, follower, other):
-    crowd, idle = Crowd(shard.peers), Replicated(shard.peers, "idle")
-    leader.kill()
-    crowd.update_all(other)
-    dead = f"SELECT peer_id FROM qdrant_cluster.replicas WHERE collection = '{shard}' AND state = 'Dead'"
-    wait_until(lambda: follower.psql(dead) == str(leader.id), "a failover without an update")
-    stored = follower.psql(f"SELECT leader, epoch FROM qdrant_cluster.shards WHERE collection = '{shard}'")
-    tap.same(stored, "{leader}|{epoch}".format(**shard.placements()["0"]))
-    tap.same(idle.state(leader), "Active", "the replica of a shard that nobody updates")
-    shard.write(other, [1], "second")
-    leader.start()
-    crowd.drop()
-    idle.drop()
-
-
-def leader_is_stopped(shard, leader, follower, other):
+def test_the_leader_is_stopped_and_no_update_fails(shard):
+    leader, follower, other = shard.roles()
     with shard.load(follower, other):
         leader.stop()
         shard.write(other, [1], "second")
     leader.start()
 
 
-def postgres_of_leader_crashes(shard, leader, follower, _):
+def test_the_leaders_postgresql_crashes_with_synchronous_commit_off(shard):
     """The sidecar lives on. If a commit were lost, it would give that operation's number to another."""
+    leader, follower, _ = shard.roles()
     shard.check_indexes()  # an index build would flush the log
     leader.psql("ALTER SYSTEM SET synchronous_commit = off")
     leader.psql("SELECT pg_reload_conf()")
@@ -156,7 +188,8 @@ def postgres_of_leader_crashes(shard, leader, follower, _):
     wait_until(lambda: is_completed(shard.attempt(follower, [2], "third")), "an update")
 
 
-def read_causes_takeover(shard, leader, follower, _):
+def test_a_read_at_consistency_all_replaces_a_dead_leader(shard):
+    leader, follower, _ = shard.roles()
     leader.kill()
     shard.check_values(follower)
     tap.same(shard.roles()[0], leader, "the leader after a plain read")
@@ -165,8 +198,9 @@ def read_causes_takeover(shard, leader, follower, _):
     leader.start()
 
 
-def leader_wakes_with_own_operation(shard, leader, follower, other):
+def test_a_frozen_leader_wakes_and_its_own_operation_is_undone(shard):
     """The update must begin while the others run, since a peer alone refuses it."""
+    leader, follower, other = shard.roles()
     shard.check_indexes()  # the lock would wait for an index build
     with ThreadPoolExecutor() as pool, open_transaction(leader, f"LOCK {shard.table()} IN EXCLUSIVE MODE"):
         answer = pool.submit(shard.attempt, leader, [1, 2, 5000], "unacknowledged", "wait=true&timeout=8")
@@ -185,7 +219,9 @@ def leader_wakes_with_own_operation(shard, leader, follower, other):
     tap.same([shard.row(leader, i) for i in (1, 2, 5000)], ["first", "second", ""], "rows of the old leader")
 
 
-def isolated_leader_is_fenced(shard, leader, follower, other):
+@pytest.mark.usefixtures("can_cut")
+def test_a_leader_that_is_cut_off_confirms_no_read_and_no_update(shard):
+    leader, follower, other = shard.roles()
     for peer in (follower, other):
         leader.cluster.drop_packets(peer, leader)
         leader.cluster.drop_packets(leader, peer)
@@ -198,6 +234,22 @@ def isolated_leader_is_fenced(shard, leader, follower, other):
     leader.cluster.restore_links()
 
 
+def test_a_shard_in_use_fails_over_with_the_many_others_that_have_lost_its_leader(shard):
+    leader, follower, other = shard.roles()
+    crowd, idle = Crowd(shard.peers), Replicated(shard.peers, "idle")
+    leader.kill()
+    crowd.update_all(other)
+    dead = f"SELECT peer_id FROM qdrant_cluster.replicas WHERE collection = '{shard}' AND state = 'Dead'"
+    wait_until(lambda: follower.psql(dead) == str(leader.id), "a failover without an update")
+    stored = follower.psql(f"SELECT leader, epoch FROM qdrant_cluster.shards WHERE collection = '{shard}'")
+    tap.same(stored, "{leader}|{epoch}".format(**shard.placements()["0"]))
+    tap.same(idle.state(leader), "Active", "the replica of a shard that nobody updates")
+    shard.write(other, [1], "second")
+    leader.start()
+    crowd.drop()
+    idle.drop()
+
+
 def miss_updates(shard, peer):
     shard.write(peer, [*range(10, 20), *range(500, 520)], "second")
     shard.remove(peer, [0, 15, 25, 505])
@@ -206,7 +258,8 @@ def miss_updates(shard, peer):
     peer.post(f"{shard.path}/points/payload?{PATIENTLY}", {"points": [32], "payload": {"more": 1}})
 
 
-def returns_by_difference(shard, leader, follower, other):
+def test_a_replica_returns_by_a_difference_under_load(shard):
+    leader, follower, other = shard.roles()
     untouched = shard.row(follower, 99, "xmin")
     follower.kill()
     miss_updates(shard, other)
@@ -217,7 +270,8 @@ def returns_by_difference(shard, leader, follower, other):
     tap.same(shard.events()["full copies"], 0, "full copies")
 
 
-def returns_by_full_copy(shard, leader, follower, other):
+def test_a_replica_returns_by_a_full_copy_under_load(shard):
+    leader, follower, other = shard.roles()
     follower.kill()
     miss_updates(shard, other)
     shard.overflow_journal(leader)
@@ -245,14 +299,17 @@ def half_copied(shard, leader, follower):
         yield
 
 
-def target_of_repair_is_killed(shard, leader, follower, other):
+@pytest.mark.long
+def test_a_replica_is_killed_during_its_repair(shard):
+    leader, follower, other = shard.roles()
     with half_copied(shard, leader, follower):
         follower.kill()
     shard.write(other, [1, 1199], "third")
     follower.start()
 
 
-def source_of_repair_is_killed(shard, leader, follower, other):
+def test_the_leader_is_killed_during_a_repair(shard):
+    leader, follower, other = shard.roles()
     with half_copied(shard, leader, follower):
         leader.kill()
     shard.write(follower, [1, 1199], "third")
@@ -261,7 +318,8 @@ def source_of_repair_is_killed(shard, leader, follower, other):
     leader.start()
 
 
-def all_are_killed(shard, *peers):
+def test_all_peers_are_killed_at_once(shard):
+    peers = shard.roles()
     with shard.load(*peers, tolerated=(OSError, http.client.HTTPException)):
         for peer in [peer.freeze() for peer in peers]:
             peer.kill()
@@ -288,15 +346,21 @@ def disk_fills(shard, victim, other):
     victim.cluster.free_disk(victim)
 
 
-def disk_of_follower_fills(shard, leader, follower, _):
+@pytest.mark.long
+@pytest.mark.usefixtures("can_fill")
+def test_a_followers_disk_fills(shard):
+    leader, follower, _ = shard.roles()
     disk_fills(shard, follower, leader)
 
 
-def disk_of_leader_fills(shard, leader, follower, _):
+@pytest.mark.usefixtures("can_fill")
+def test_the_leaders_disk_fills(shard):
+    leader, follower, _ = shard.roles()
     disk_fills(shard, leader, follower)
 
 
-def table_of_follower_is_locked(shard, leader, follower, other):
+def test_updates_wait_for_a_follower_whose_table_is_locked(shard):
+    leader, follower, other = shard.roles()
     shard.check_indexes()
     with ThreadPoolExecutor() as pool:
         with open_transaction(follower, f"LOCK {shard.table()} IN EXCLUSIVE MODE"):
@@ -310,7 +374,8 @@ def table_of_follower_is_locked(shard, leader, follower, other):
     tap.same(shard.events()["evictions"], 0, "evictions")
 
 
-def vector_is_added_during_absence(shard, leader, follower, other):
+def test_a_vector_name_is_added_while_a_replica_is_away(shard):
+    leader, follower, other = shard.roles()
     follower.kill()
     shard.write(leader, [1], "second")
     other.put(f"{shard.path}/vectors/w?{PATIENTLY}", {"dense": {"size": 3, "distance": "Dot"}})
@@ -320,7 +385,9 @@ def vector_is_added_during_absence(shard, leader, follower, other):
     tap.same(follower.get(f"{shard.path}/points/2")["vector"]["w"], [1, 2, 3], "the new vector")
 
 
-def filter_selects_many_points(shard, leader, follower, other):
+def test_a_filter_updates_and_deletes_12000_points(shard):
+    leader, follower, other = shard.roles()
+
     def having(value):
         return {"filter": {"must": [{"key": "value", "match": {"value": value}}]}}
 
@@ -335,7 +402,9 @@ def filter_selects_many_points(shard, leader, follower, other):
     follower.start()
 
 
-def leader_is_removed(shard, leader, follower, other):
+@pytest.mark.last  # it leaves two peers
+def test_the_leader_is_removed_by_force(shard):
+    leader, follower, other = shard.roles()
     with shard.load(follower, other):
         follower.delete(f"/cluster/peer/{leader.id}?force=true&timeout=100")
         shard.peers.remove(leader)
@@ -345,64 +414,3 @@ def leader_is_removed(shard, leader, follower, other):
     answer = shard.attempt(leader, [1], "through a removed peer", "wait=true&timeout=2")
     assert not is_completed(answer), answer
     leader.kill()
-
-
-SCENES = {
-    "a follower is killed, and no update fails": follower_is_killed,
-    "the leader is killed, and no update fails": leader_is_killed,
-    "the leader is stopped, and no update fails": leader_is_stopped,
-    "the leader's PostgreSQL crashes with synchronous_commit off": postgres_of_leader_crashes,
-    "a read at consistency=all replaces a dead leader": read_causes_takeover,
-    "a frozen leader wakes, and its own operation is undone": leader_wakes_with_own_operation,
-    "a leader that is cut off confirms no read and no update": isolated_leader_is_fenced,
-    "a shard in use fails over with the many others that have lost its leader": peer_is_given_up,
-    "a replica returns by a difference, under load": returns_by_difference,
-    "a replica returns by a full copy, under load": returns_by_full_copy,
-    "a replica is killed during its repair": target_of_repair_is_killed,
-    "the leader is killed during a repair": source_of_repair_is_killed,
-    "all peers are killed at once": all_are_killed,
-    "a follower's disk fills": disk_of_follower_fills,
-    "the leader's disk fills": disk_of_leader_fills,
-    "updates wait for a follower whose table is locked": table_of_follower_is_locked,
-    "a vector name is added while a replica is away": vector_is_added_during_absence,
-    "a filter updates and deletes 12,000 points": filter_selects_many_points,
-    "the leader is removed by force": leader_is_removed,  # last, because it leaves two peers
-}
-
-# Other scenes have the same fault, or have it on the leader.
-VARIANTS = (disk_of_follower_fills, target_of_repair_is_killed, follower_is_killed)
-
-
-def play(scene, peers):
-    wait_for_agreement(peers)
-    shard = Shard(peers, scene.__name__)
-    scene(shard, *shard.roles())
-    shard.wait_until_equal()
-    for peer in shard.peers:
-        shard.check_values(peer)
-    shard.check_indexes()
-    shard.drop()
-
-
-def main():
-    with sandbox.SandboxCluster(sandbox.enter()) as cluster:
-        obstacles = dict.fromkeys((disk_of_follower_fills, disk_of_leader_fills), cluster.cannot_fill)
-        obstacles[isolated_leader_is_fenced] = cluster.cannot_cut
-        peers = []
-        for name, scene in SCENES.items():
-            if os.environ.get("SCENES", "") not in name:
-                continue
-            if scene in VARIANTS and "SCENES" not in os.environ and not tap.in_long_run(name):
-                continue
-            if obstacle := obstacles.get(scene):
-                tap.skip(name, obstacle)
-                continue
-            peers = peers or cluster.start(3)
-            if not cluster.case(name, play, scene, peers):
-                while peers:  # the next scene must not inherit the fault
-                    peers.pop().kill()
-    tap.finish()
-
-
-if __name__ == "__main__":
-    main()

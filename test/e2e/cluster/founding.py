@@ -2,8 +2,8 @@
 #
 # `wiped` is that peer with an empty storage. A frozen peer stands for one that cannot reach it.
 
-import tap
-from peers import Cluster, wait_for_agreement, wait_until
+import pytest
+from peers import wait_for_agreement, wait_until
 from tap import same
 
 WAITING = "waiting to found a cluster until 1 more"
@@ -13,13 +13,27 @@ def has_founded(peer):
     return (peer.storage / "consensus/identity").exists()
 
 
-def is_refused(text):
+def is_refused(wiped, text):
     before = len(wiped.log())
     same(wiped.launch().wait_exit(), 101)
     assert text in wiped.log()[before:] and "REST API listens" not in wiped.log()[before:]
 
 
-def founds_with_a_majority():
+@pytest.fixture(scope="session")
+def wiped(cluster):
+    return cluster.peer(name="wiped")
+
+
+@pytest.fixture(scope="session", autouse=True)
+def peers(cluster, wiped):
+    a = cluster.peer()
+    b, late = cluster.peer(bootstrap=a), cluster.peer(name="late")
+    for each in cluster.peers:
+        each.settings["cluster.peers"] = f"{a.uri}, {b.host}:{b.p2p_port} {late.uri}"
+    return [a, b]
+
+
+def test_with_cluster_peers_a_majority_of_new_peers_founds_a_cluster(a, b):
     a.launch()
     wait_until(lambda: WAITING in a.log(), "the wait")
     assert not has_founded(a)
@@ -27,13 +41,13 @@ def founds_with_a_majority():
     wait_for_agreement([a.wait_ready(), b])
 
 
-def asks_the_others():
+def test_a_founder_is_refused_if_one_of_them_is_in_a_cluster(wiped):
     """Nobody calls this address."""
-    is_refused("a cluster already runs at")
+    is_refused(wiped, "a cluster already runs at")
     assert not has_founded(wiped)
 
 
-def waits_for_the_others():
+def test_it_does_not_take_their_silence_for_consent(a, b, wiped):
     wiped.p2p_port = a.stop().p2p_port
     b.stop()
     wiped.launch()
@@ -42,7 +56,7 @@ def waits_for_the_others():
     same((wiped.wait_exit(), has_founded(wiped)), (101, False))
 
 
-def yields_when_called():
+def test_without_the_setting_it_ends_when_the_real_cluster_calls(a, b, wiped):
     del wiped.settings["cluster.peers"]
     b.freeze()
     wiped.start().put("/collections/stray", {})
@@ -52,13 +66,13 @@ def yields_when_called():
     assert f"expects its peer {a.id} at {a.uri}" in wiped.log()
 
 
-def stays_down():
+def test_it_does_not_serve_again_after_a_restart(b, wiped):
     b.freeze()
-    is_refused("has founded a second cluster")
+    is_refused(wiped, "has founded a second cluster")
     b.thaw()
 
 
-def can_be_kept():
+def test_another_address_or_reinit_keeps_its_data(a, wiped):
     same(wiped.move().start().get("/collections")["collections"], [{"name": "stray"}])
     wiped.stop().p2p_port = a.p2p_port
     before = len(wiped.log())
@@ -68,21 +82,6 @@ def can_be_kept():
     wiped.stop()
 
 
-def real_cluster_goes_on():
+def test_the_real_cluster_is_unharmed(a, b):
     wait_for_agreement([a.start(), b])
     same(b.get("/collections")["collections"], [])
-
-
-with Cluster() as cluster:
-    a, wiped = cluster.peer(), cluster.peer(name="wiped")
-    b, late = cluster.peer(bootstrap=a), cluster.peer(name="late")
-    for each in cluster.peers:
-        each.settings["cluster.peers"] = f"{a.uri}, {b.host}:{b.p2p_port} {late.uri}"
-    cluster.case("with cluster.peers, a majority of new peers founds a cluster", founds_with_a_majority)
-    cluster.case("a founder is refused if one of them is in a cluster", asks_the_others)
-    cluster.case("it does not take their silence for consent", waits_for_the_others)
-    cluster.case("without the setting, it ends when the real cluster calls", yields_when_called)
-    cluster.case("it does not serve again after a restart", stays_down)
-    cluster.case("another address or --reinit keeps its data", can_be_kept)
-    cluster.case("the real cluster is unharmed", real_cluster_goes_on)
-tap.finish()

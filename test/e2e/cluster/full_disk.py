@@ -1,6 +1,6 @@
 # full_disk.py: a node or peer with a full disk refuses new data, and does everything else.
 #
-# Each scene has another last writer. SCENES selects them by a part of their names.
+# Each scene has another last writer.
 
 import errno
 import os
@@ -9,6 +9,7 @@ import shutil
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 import sandbox
 import tap
 from peers import Cluster, wait_for_agreement, wait_until
@@ -98,7 +99,24 @@ def small_node(cluster):
     return node
 
 
-def upserts(cluster):
+@pytest.fixture(scope="session", autouse=True)
+def in_sandbox():
+    if obstacle := sandbox.enter():
+        pytest.skip(obstacle)
+
+
+@pytest.fixture
+def cluster():
+    with Cluster() as cluster:
+        yield cluster
+        for peer in cluster.peers:
+            if peer.is_running:
+                peer.kill()
+            if peer.storage.is_mount():
+                run("umount", "--lazy", peer.storage)
+
+
+def test_upserts_fill_the_disk(cluster):
     node = small_node(cluster)
     create(node, "large")
     with ThreadPoolExecutor() as pool:
@@ -135,11 +153,11 @@ def outlasts_foreign_file(node):
     wait_until(lambda: (node.storage / ".reserve").stat().st_size >= 12 * MB, "the whole reserve")
 
 
-def foreign_file(cluster):
+def test_a_foreign_file_fills_the_disk(cluster):
     outlasts_foreign_file(small_node(cluster))
 
 
-def snapshots_and_builds(cluster):
+def test_a_snapshot_and_an_index_build_do_not_fit(cluster):
     node = small_node(cluster)
     create(node, "large", 60, hnsw_config={"m": 0})
     node.psql("CHECKPOINT")  # or the log would give back much space later
@@ -157,7 +175,52 @@ def snapshots_and_builds(cluster):
     wait_until(lambda: node.get("/collections/large")["status"] == "green", "another build")
 
 
-def update_by_filter(cluster):
+def test_the_disks_of_all_peers_fill(cluster):
+    first, second = peers = two_peers(cluster, 256, 256)
+    create(first, "kept", 1, shard_number=1, replication_factor=2, write_consistency_factor=2)
+    create(first, "large", shard_number=1, replication_factor=2)
+    points = load_until_refused(first, "large")
+    for peer in peers:
+        reads_and_deletes(peer)
+        never_crashed(peer)
+    for peer in peers:
+        take_space(peer.kill())
+    for peer in peers:
+        peer.launch()
+    wait_for_agreement(peers)
+    wait_until(lambda: count(second, "large") == points, "all points")
+    reads_and_deletes(second)
+    second.delete("/collections/large")
+    for peer in peers:
+        (peer.storage / "foreign").unlink()
+    writes_resume(first)
+
+
+def test_a_restore_does_not_fit_another_peer(cluster):
+    """The second peer has room for either collection, but not for both."""
+    cluster.settings["storage.temp_path"] = cluster.directory / "tmp"
+    first, second = two_peers(cluster, 1024, 256)
+    names, wide = ("one", "two"), {"size": 16_000, "distance": "Dot"}
+    for name in names:
+        create(first, name, shard_number=1, replication_factor=2, vectors={"wide": wide}, hnsw_config={"m": 0})
+    # The estimate counts a vector for each point, so these need not be stored.
+    points = shutil.disk_usage(second.storage).free * 3 // 4 // (4 * wide["size"])
+    for name in names:
+        first.put(f"/collections/{name}/points?wait=true", {"points": [{"id": i, "vector": {}} for i in range(points)]})
+    backup = {"location": first.post("/cluster/snapshots")["name"]}
+    for name in names:
+        first.delete(f"/collections/{name}?timeout=60")
+    answer = first.request("PUT", "/cluster/snapshots/recover", backup)
+    refused(answer)
+    assert f"peer {second.id} has no room" in answer.error, answer
+    tap.same(first.get("/collections")["collections"], [])
+    enlarge(second)
+    first.put("/cluster/snapshots/recover", backup)
+    tap.same([count(second, name) for name in names], [points] * 2)
+
+
+@pytest.mark.long
+def test_an_update_by_a_filter_does_not_fit(cluster):
     node = small_node(cluster)
     create(node, "large", 30, hnsw_config={"m": 0})
     take_space(node, leaving=24 * MB)
@@ -168,7 +231,10 @@ def update_by_filter(cluster):
     writes_resume(node)
 
 
-def large_disk(cluster):
+@pytest.mark.long
+def test_a_large_disk_takes_writes_until_little_is_left(cluster):
+    if not (os.path.exists("/dev/loop-control") and shutil.which("mkfs.ext4")):
+        pytest.skip("needs loop devices and mkfs.ext4")
     node = cluster.single()
     node.storage.mkdir()
     image = node.directory / "image"
@@ -195,51 +261,8 @@ def states(peer, name):
     return sorted(shard["state"] for shard in shards["local_shards"] + shards["remote_shards"])
 
 
-def all_peers(cluster):
-    first, second = peers = two_peers(cluster, 256, 256)
-    create(first, "kept", 1, shard_number=1, replication_factor=2, write_consistency_factor=2)
-    create(first, "large", shard_number=1, replication_factor=2)
-    points = load_until_refused(first, "large")
-    for peer in peers:
-        reads_and_deletes(peer)
-        never_crashed(peer)
-    for peer in peers:
-        take_space(peer.kill())
-    for peer in peers:
-        peer.launch()
-    wait_for_agreement(peers)
-    wait_until(lambda: count(second, "large") == points, "all points")
-    reads_and_deletes(second)
-    second.delete("/collections/large")
-    for peer in peers:
-        (peer.storage / "foreign").unlink()
-    writes_resume(first)
-
-
-def restore(cluster):
-    """The second peer has room for either collection, but not for both."""
-    cluster.settings["storage.temp_path"] = cluster.directory / "tmp"
-    first, second = two_peers(cluster, 1024, 256)
-    names, wide = ("one", "two"), {"size": 16_000, "distance": "Dot"}
-    for name in names:
-        create(first, name, shard_number=1, replication_factor=2, vectors={"wide": wide}, hnsw_config={"m": 0})
-    # The estimate counts a vector for each point, so these need not be stored.
-    points = shutil.disk_usage(second.storage).free * 3 // 4 // (4 * wide["size"])
-    for name in names:
-        first.put(f"/collections/{name}/points?wait=true", {"points": [{"id": i, "vector": {}} for i in range(points)]})
-    backup = {"location": first.post("/cluster/snapshots")["name"]}
-    for name in names:
-        first.delete(f"/collections/{name}?timeout=60")
-    answer = first.request("PUT", "/cluster/snapshots/recover", backup)
-    refused(answer)
-    assert f"peer {second.id} has no room" in answer.error, answer
-    tap.same(first.get("/collections")["collections"], [])
-    enlarge(second)
-    first.put("/cluster/snapshots/recover", backup)
-    tap.same([count(second, name) for name in names], [points] * 2)
-
-
-def transfer(cluster):
+@pytest.mark.long
+def test_a_transfer_does_not_fit(cluster):
     source = on_disk(cluster.peer(), 512).start()
     create(source, "large", 60)
     target = on_disk(cluster.peer(bootstrap=source), 220).start()
@@ -256,7 +279,8 @@ def transfer(cluster):
     wait_until(lambda: states(source, "large") == ["Active", "Active"], "the copy")
 
 
-def balancing(cluster):
+@pytest.mark.long
+def test_balancing_and_new_shards_do_not_fill_a_peer(cluster):
     """An even share is two shards, but the new peer has room for only one."""
     cluster.settings["cluster.auto_rebalance"] = True
     source = on_disk(cluster.peer(), 1200).start()
@@ -271,7 +295,8 @@ def balancing(cluster):
     create(source, "later", 1)
 
 
-def etcd(cluster):
+@pytest.mark.long
+def test_etcd_fills_the_disk(cluster):
     """Its log takes 64 MB at a time."""
     peer = on_disk(cluster.peer(), 256).start()
     create(peer, "kept", 1)
@@ -283,46 +308,3 @@ def etcd(cluster):
     peer.delete("/collections/other")
     enlarge(peer)
     writes_resume(peer)
-
-
-def play(name, scene):
-    with Cluster() as cluster:
-        cluster.case(name, scene, cluster)
-        for peer in cluster.peers:
-            if peer.is_running:
-                peer.kill()
-            if peer.storage.is_mount():
-                run("umount", "--lazy", peer.storage)
-
-
-SCENES = {
-    "upserts fill the disk": upserts,
-    "a foreign file fills the disk": foreign_file,
-    "a snapshot and an index build do not fit": snapshots_and_builds,
-    "the disks of all peers fill": all_peers,
-    "a restore does not fit another peer": restore,
-}
-LONG_SCENES = {
-    "an update by a filter does not fit": update_by_filter,
-    "a large disk takes writes until little is left": large_disk,
-    "a transfer does not fit": transfer,
-    "balancing and new shards do not fill a peer": balancing,
-    "etcd fills the disk": etcd,
-}
-
-
-def main():
-    obstacle = sandbox.enter()
-    for name, scene in (SCENES | LONG_SCENES).items():
-        if os.environ.get("SCENES", "") not in name:
-            continue
-        if obstacle:
-            tap.skip(name, obstacle)
-        elif scene is large_disk and not (os.path.exists("/dev/loop-control") and shutil.which("mkfs.ext4")):
-            tap.skip(name, "needs loop devices and mkfs.ext4")
-        elif name in SCENES or tap.in_long_run(name):
-            play(name, scene)
-    tap.finish()
-
-
-main()

@@ -5,9 +5,9 @@ import shutil
 import subprocess
 from pathlib import Path
 
-import tap
+import pytest
 from commands import refusal, run
-from peers import Cluster, process_tree, wait_until
+from peers import process_tree, wait_until
 from tap import same
 
 NAMELESS, OTHER = 1000680000, 1000690000
@@ -23,59 +23,6 @@ def in_container(uid):
     return ["unshare", "--pid", "--mount-proc", "--kill-child", "sh", "-c", READ_ONLY_ROOT, "sh", *as_user(uid)]
 
 
-def it_runs_as_a_nameless_process_1_on_a_read_only_root(peer):
-    peer.program = shutil.copy(peer.program, peer.directory)
-    peer.storage.mkdir()
-    peer.launcher = in_container(NAMELESS)
-    assert f"chown -R {NAMELESS}:0 {peer.storage}" in refusal(peer)
-    peer.storage.chmod(0o2775)
-    peer.start().put("/collections/kept", {"vectors": {"size": 2, "distance": "Dot"}})
-    same(re.findall(".*(?:config/|initialized).*", peer.log()), [])
-    peer.kill()
-
-
-def it_starts_after_fs_group_has_changed_all_modes(peer):
-    # The killed container's PostgreSQL may still be removing files.
-    wait_until(lambda: subprocess.run(["chmod", "-R", "g+rwXs", peer.storage], check=False).returncode == 0)
-    peer.start().get("/collections/kept")
-    os.kill(process_tree(peer.process.pid)[1], 15)
-    same(peer.wait_exit(), 0)
-
-
-def root_uses_the_owner_and_another_user_gets_the_step(peer):
-    peer.launcher = []
-    same(Path(f"/proc/{peer.start().postgres_pid()}").stat().st_uid, NAMELESS)
-    peer.stop().launcher = as_user(OTHER)
-    text = refusal(peer)
-    assert f"Start vecextd as user id {NAMELESS}" in text, text
-    subprocess.run(["sh", "-c", re.search("chown -R .*", text)[0]], check=True)
-    peer.start().get("/collections/kept")
-    peer.stop()
-
-
-def unreadable_configuration_stops_the_start(peer):
-    file = peer.directory / "config/local.yaml"
-    file.parent.mkdir(mode=0o700)
-    assert f"cannot be read by user id {OTHER}" in refusal(peer)
-    file.parent.chmod(0o755)
-    for make in (lambda: file.touch(mode=0o600), lambda: file.symlink_to("absent"), file.mkdir):
-        file.unlink(missing_ok=True)
-        make()
-        assert "config/local.yaml: the file cannot be read" in refusal(peer)
-
-
-def a_closed_folder_is_named_and_an_odd_path_works(other):
-    peer = other.cluster.peer()
-    closed = peer.directory / "closed one"
-    closed.mkdir(mode=0o700)
-    peer.settings["storage.storage_path"] = closed / "a,b 'c' d=e:f#%20"
-    cure = f"chmod a+x '{closed}'"
-    assert cure in (text := refusal(peer)), text
-    subprocess.run(["sh", "-c", cure], check=True)
-    peer.start().put("/collections/c", {"vectors": {"size": 2, "distance": "Dot"}})
-    assert 'listening on Unix socket "/tmp/vecext-' in peer.stop().log()
-
-
 def over_tcp(node, password, options="", statement="SELECT 'admitted'"):
     address = f"host={node.host} port={node.settings['postgres.listen_port']} user=postgres {options}"
     command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtw", "-c", statement, address]
@@ -83,7 +30,19 @@ def over_tcp(node, password, options="", statement="SELECT 'admitted'"):
     return (done.stdout + done.stderr).strip()
 
 
-def wrong_sql_settings_are_refused(node):
+@pytest.fixture(scope="session")
+def node(cluster):
+    return cluster.single()
+
+
+@pytest.fixture(scope="session")
+def peer(cluster):
+    if subprocess.run(["unshare", "-pf", "--mount-proc", "true"], capture_output=True, check=False).returncode != 0:
+        pytest.skip("it needs root and namespaces")
+    return cluster.peer()
+
+
+def test_wrong_sql_settings_are_refused(node):
     node.settings |= {"postgres.listen_host": node.host, "postgres.listen_port": node.cluster.free_port()}
     for settings, wanted in (
         ({}, "needs postgres.password"),
@@ -99,7 +58,7 @@ def wrong_sql_settings_are_refused(node):
         assert wanted in refusal(node, settings=settings), settings
 
 
-def sql_needs_the_password_and_shows_it_nowhere(node):
+def test_sql_needs_the_password_and_shows_it_nowhere(node):
     node.settings |= {"postgres.password": PASSWORD, "postgres.settings.log_statement": "all", "log_level": "TRACE"}
     node.settings["postgres.settings.password_encryption"] = "md5"
     node.start().put("/collections/c", {"vectors": {"size": 2, "distance": "Dot"}})
@@ -111,7 +70,7 @@ def sql_needs_the_password_and_shows_it_nowhere(node):
         assert "pässword" not in text and "SCRAM-SHA-256$" not in text
 
 
-def the_health_check_follows_the_settings(node):
+def test_the_health_check_follows_the_settings(node):
     same(run(node, "--health-check")[0], 0)
     assert str(node.http_port) in refusal(node.stop(), "--health-check")
     node.settings |= node.cluster.authority("first").settings | {"tls.cert_ttl": 1, "service.api_key": "key"}
@@ -123,7 +82,7 @@ def the_health_check_follows_the_settings(node):
     refusal(node, "--health-check", settings={"service.enable_tls": False})
 
 
-def sql_follows_a_new_password_and_the_certificates(node):
+def test_sql_follows_a_new_password_and_the_certificates(node):
     folder = node.settings["tls.cert"].parent
     verified = f"sslmode=verify-full sslrootcert={folder}/cacert.pem"
     identified = f"{verified} sslcert={folder}/cert.pem sslkey={folder}/key.pem"
@@ -135,14 +94,14 @@ def sql_follows_a_new_password_and_the_certificates(node):
     wait_until(lambda: over_tcp(node, "second", identified) == "admitted", "the renewed certificate")
 
 
-def the_port_and_the_password_go_with_the_setting(node):
+def test_the_port_and_the_password_go_with_the_setting(node):
     node.settings["postgres.listen_host"] = None
     assert "Connection refused" in over_tcp(node.restart(), "second")
     same(node.psql("SELECT count(rolpassword) FROM pg_authid"), "0")
     same(list(node.storage.glob("postgres/tcp_*")), [])
 
 
-def an_application_in_the_extensions_schema_hides_no_builtin_and_is_named(node):
+def test_an_application_in_the_extensions_schema_hides_no_builtin_and_is_named(node):
     warning = "role shop can create objects in schema public"
     node.psql("CREATE ROLE shop LOGIN")
     assert warning not in node.restart().log()
@@ -152,29 +111,55 @@ def an_application_in_the_extensions_schema_hides_no_builtin_and_is_named(node):
     node.put("/collections/beside", {"vectors": {"size": 2, "distance": "Dot"}})
 
 
-AS_OTHER_USERS = (
-    it_runs_as_a_nameless_process_1_on_a_read_only_root,
-    it_starts_after_fs_group_has_changed_all_modes,
-    root_uses_the_owner_and_another_user_gets_the_step,
-    unreadable_configuration_stops_the_start,
-    a_closed_folder_is_named_and_an_odd_path_works,
-)
-FROM_OUTSIDE = (
-    wrong_sql_settings_are_refused,
-    sql_needs_the_password_and_shows_it_nowhere,
-    the_health_check_follows_the_settings,
-    sql_follows_a_new_password_and_the_certificates,
-    the_port_and_the_password_go_with_the_setting,
-    an_application_in_the_extensions_schema_hides_no_builtin_and_is_named,
-)
+def test_it_runs_as_a_nameless_process_1_on_a_read_only_root(peer):
+    peer.program = shutil.copy(peer.program, peer.directory)
+    peer.storage.mkdir()
+    peer.launcher = in_container(NAMELESS)
+    assert f"chown -R {NAMELESS}:0 {peer.storage}" in refusal(peer)
+    peer.storage.chmod(0o2775)
+    peer.start().put("/collections/kept", {"vectors": {"size": 2, "distance": "Dot"}})
+    same(re.findall(".*(?:config/|initialized).*", peer.log()), [])
+    peer.kill()
 
-with Cluster() as cluster:
-    scenes = {cluster.single(): FROM_OUTSIDE}
-    if subprocess.run(["unshare", "-pf", "--mount-proc", "true"], capture_output=True, check=False).returncode == 0:
-        scenes[cluster.peer()] = AS_OTHER_USERS
-    else:
-        tap.skip("other user ids", "it needs root and namespaces")
-    for subject, cases in scenes.items():
-        for case in cases:
-            cluster.case(case.__name__.replace("_", " "), case, subject)
-tap.finish()
+
+def test_it_starts_after_fs_group_has_changed_all_modes(peer):
+    # The killed container's PostgreSQL may still be removing files.
+    wait_until(lambda: subprocess.run(["chmod", "-R", "g+rwXs", peer.storage], check=False).returncode == 0)
+    peer.start().get("/collections/kept")
+    os.kill(process_tree(peer.process.pid)[1], 15)
+    same(peer.wait_exit(), 0)
+
+
+def test_root_uses_the_owner_and_another_user_gets_the_step(peer):
+    peer.launcher = []
+    same(Path(f"/proc/{peer.start().postgres_pid()}").stat().st_uid, NAMELESS)
+    peer.stop().launcher = as_user(OTHER)
+    text = refusal(peer)
+    assert f"Start vecextd as user id {NAMELESS}" in text, text
+    subprocess.run(["sh", "-c", re.search("chown -R .*", text)[0]], check=True)
+    peer.start().get("/collections/kept")
+    peer.stop()
+
+
+def test_unreadable_configuration_stops_the_start(peer):
+    file = peer.directory / "config/local.yaml"
+    file.parent.mkdir(mode=0o700)
+    assert f"cannot be read by user id {OTHER}" in refusal(peer)
+    file.parent.chmod(0o755)
+    for make in (lambda: file.touch(mode=0o600), lambda: file.symlink_to("absent"), file.mkdir):
+        file.unlink(missing_ok=True)
+        make()
+        assert "config/local.yaml: the file cannot be read" in refusal(peer)
+
+
+@pytest.mark.usefixtures("peer")  # it needs root too
+def test_a_closed_folder_is_named_and_an_odd_path_works(cluster):
+    peer = cluster.peer()
+    closed = peer.directory / "closed one"
+    closed.mkdir(mode=0o700)
+    peer.settings["storage.storage_path"] = closed / "a,b 'c' d=e:f#%20"
+    cure = f"chmod a+x '{closed}'"
+    assert cure in (text := refusal(peer)), text
+    subprocess.run(["sh", "-c", cure], check=True)
+    peer.start().put("/collections/c", {"vectors": {"size": 2, "distance": "Dot"}})
+    assert 'listening on Unix socket "/tmp/vecext-' in peer.stop().log()

@@ -3,14 +3,22 @@
 import signal
 import time
 
+import pytest
 import tap
-from failover import play
-from peers import Cluster, open_transaction, send_signal, wait_for_agreement, wait_until
+from failover import new_shard
+from peers import open_transaction, send_signal, wait_for_agreement, wait_until
 
 REPLICA_TIMEOUT = 5  # seconds
+SETTINGS = {"cluster.replica_timeout_ms": 1000 * REPLICA_TIMEOUT}
 
 
-def follower_cannot_add_column(shard, leader, follower, other):
+@pytest.fixture
+def shard(request, peers, final_steps):
+    return new_shard(request, peers, final_steps)
+
+
+def test_updates_without_a_new_vector_do_not_wait_for_a_follower_that_cannot_add_it(shard):
+    leader, follower, other = shard.roles()
     shard.check_indexes()  # an index build would wait for the transaction
     with open_transaction(follower, f"SELECT count(*) FROM {shard.table()}"):
         leader.request("PUT", f"{shard.path}/vectors/w?timeout=2", {"dense": {"size": 3, "distance": "Dot"}})
@@ -19,7 +27,9 @@ def follower_cannot_add_column(shard, leader, follower, other):
         tap.same(shard.row(follower, 1), "second", "the follower's row")
 
 
-def leader_lacks_etcd(shard, leader, follower, other):
+def test_a_leader_that_cannot_learn_of_a_change_is_replaced(shard):
+    leader, follower, other = shard.roles()
+
     def has_changed():
         follower.request("PATCH", f"{shard.path}?timeout=2", {"params": {"write_consistency_factor": 2}})
         return follower.get(shard.path)["config"]["params"]["write_consistency_factor"] == 2
@@ -33,7 +43,8 @@ def leader_lacks_etcd(shard, leader, follower, other):
         leader.thaw()
 
 
-def postgres_takes_no_connections(shard, leader, *_):
+def test_a_leader_stays_while_its_postgresql_takes_no_new_connections(shard):
+    leader, *_ = shard.roles()
     postmaster = [leader.postgres_pid()]
     shard.check_values(leader)
     send_signal(postmaster, signal.SIGSTOP)
@@ -44,7 +55,8 @@ def postgres_takes_no_connections(shard, leader, *_):
     tap.same(shard.events()["takeovers"], 0, "takeovers")
 
 
-def postgres_freezes(shard, leader, follower, _):
+def test_a_leader_whose_postgresql_freezes_is_replaced(shard):
+    leader, follower, _ = shard.roles()
     leader.freeze(leader.postgres_pid())
     try:
         shard.write(follower, [1], "second")
@@ -52,7 +64,8 @@ def postgres_freezes(shard, leader, follower, _):
         leader.thaw()
 
 
-def needed_follower_is_over_quota(shard, leader, follower, other):
+def test_deletions_work_while_a_needed_follower_is_over_its_quota(shard):
+    leader, follower, other = shard.roles()
     leader.patch(f"{shard.path}?timeout=60", {"params": {"write_consistency_factor": 3}})
     follower.settings |= {"storage.quotas.enabled": True, "storage.quotas.max_disk_usage_percent": 1}
     follower.restart()
@@ -64,24 +77,3 @@ def needed_follower_is_over_quota(shard, leader, follower, other):
     leader.put("/quotas", {"enabled": False})
     wait_until(lambda: not follower.get("/quotas")["config"]["enabled"], "the end of the quota")
     shard.write(other, [3], "second")
-
-
-SCENES = {
-    "updates without a new vector do not wait for a follower that cannot add it": follower_cannot_add_column,
-    "a leader that cannot learn of a change is replaced": leader_lacks_etcd,
-    "a leader stays while its PostgreSQL takes no new connections": postgres_takes_no_connections,
-    "a leader whose PostgreSQL freezes is replaced": postgres_freezes,
-    "deletions work while a needed follower is over its quota": needed_follower_is_over_quota,
-}
-
-
-def main():
-    with Cluster({"cluster.replica_timeout_ms": 1000 * REPLICA_TIMEOUT}) as cluster:
-        peers = cluster.start(3)
-        for name, scene in SCENES.items():
-            cluster.case(name, play, scene, peers)
-    tap.finish()
-
-
-if __name__ == "__main__":
-    main()

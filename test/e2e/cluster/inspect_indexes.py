@@ -9,8 +9,9 @@ import os
 import random
 import time
 
+import pytest
 import tap
-from peers import Cluster, open_transaction, wait_for_agreement, wait_until
+from peers import open_transaction, wait_for_agreement, wait_until
 
 KEY, READ_KEY = "key-of-managers", "key-of-readers"
 POINTS, SIZE = 3000, 32
@@ -35,13 +36,13 @@ def replicas(peer, name, query=""):
     return peer.get(INDEXES.format(name) + query)["replicas"]
 
 
-def indexes(name, query=""):
+def indexes(node, name, query=""):
     """Of the first shard, by kind and name."""
     return {(index["kind"], index["name"]): index for index in replicas(node, name, query)[0]["indexes"]}
 
 
-def graph(name):
-    return indexes(name)["dense", ""]
+def graph(node, name):
+    return indexes(node, name)["dense", ""]
 
 
 def recall(peer, name, **body):
@@ -64,7 +65,7 @@ def token(access):
 # ---- one node ----
 
 
-def create_mixed():
+def create_mixed(node):
     small = {"size": 8, "distance": "Dot"}
     vectors = {
         "image": small | {"quantization_config": {"scalar": {"type": "int8"}}},
@@ -91,9 +92,15 @@ def create_mixed():
     node.put("/collections/mixed/points?wait=true", {"points": points})
 
 
-def every_kind():
-    create_mixed()
-    found = indexes("mixed")
+@pytest.fixture(scope="session")
+def node(cluster):
+    node = cluster.single({"service.api_key": KEY, "service.read_only_api_key": READ_KEY, "service.jwt_rbac": True})
+    return node.start()
+
+
+def test_every_kind_of_index_is_described(node):
+    create_mixed(node)
+    found = indexes(node, "mixed")
     tap.same(
         {key: (index["state"], index["method"], index.get("is_searched")) for key, index in found.items()},
         {
@@ -108,7 +115,7 @@ def every_kind():
         },
     )
     tap.same(len({frozenset(index.keys() - {"is_searched"}) for index in found.values()}), 1, "sets of keys")
-    for key, index in indexes("mixed", "?full=true").items():
+    for key, index in indexes(node, "mixed", "?full=true").items():
         assert found[key]["stats"] is None
         if index["index"]:
             facts = "SELECT pg_get_indexdef(i), pg_relation_size(i) > 0 FROM CAST('{index}' AS regclass) AS i"
@@ -119,47 +126,47 @@ def every_kind():
             tap.same((index["pending_rows"], index["stats"]), (None, None))
 
 
-def pending_rows():
+def test_sizes_and_pending_rows_are_those_of_postgresql(node):
     create(node, "c")
-    index = graph("c")["index"]
+    index = graph(node, "c")["index"]
     node.psql(f"SELECT hnsw_merge('{index}')")
     node.put("/collections/c/points?wait=true", {"points": [{"id": POINTS + i, "vector": dense()} for i in range(3)]})
     (replica,) = replicas(node, "c")
     tap.same((replica["points"], replica["state"], replica["error"]), (POINTS + 3, "Active", None))
-    tap.same(graph("c")["pending_rows"], 3)
-    tap.same(graph("c")["bytes"], int(node.psql(f"SELECT pg_relation_size('{index}')")))
+    tap.same(graph(node, "c")["pending_rows"], 3)
+    tap.same(graph(node, "c")["bytes"], int(node.psql(f"SELECT pg_relation_size('{index}')")))
     assert replica["table_bytes"] > POINTS * SIZE * 4
 
 
-def without_points_or_vectors():
+def test_a_collection_may_lack_points_or_vectors_or_be_named_by_an_alias(node):
     create(node, "empty", points=0, shard_number=2)
     tap.same([replica["shard_id"] for replica in replicas(node, "empty")], [0, 1])
-    tap.same((graph("empty")["state"], graph("empty")["is_searched"]), ("ready", False))
+    tap.same((graph(node, "empty")["state"], graph(node, "empty")["is_searched"]), ("ready", False))
     tap.same(recall(node, "empty", hnsw_ef=[16]), [None])
     node.put("/collections/bare", {"vectors": {}})
-    tap.same(indexes("bare"), {})
+    tap.same(indexes(node, "bare"), {})
     node.post("/collections/aliases", {"actions": [{"create_alias": {"collection_name": "bare", "alias_name": "a"}}]})
     tap.same(replicas(node, "a"), replicas(node, "bare"))
 
 
-def recall_grows_with_ef():
+def test_recall_grows_with_ef_and_is_that_of_hnsw_recall(node):
     found = node.post(RECALL.format("c"))
     tap.same([point["hnsw_ef"] for point in found["recall"]], [16, 32, 64, 128, 256])
     tap.same((found["using"], found["sample"], found["limit"]), ("", 20, 10))
     high, low, below_limit = recall(node, "c", sample=100, hnsw_ef=[1000, 10, 1])
     assert 0.1 < low == below_limit < high - 0.05 and high > 0.9, (low, below_limit, high)
-    by_sql = node.psql(f"SELECT hnsw_recall('{graph('c')['index']}', 100, 10, 10)")
+    by_sql = node.psql(f"SELECT hnsw_recall('{graph(node, 'c')['index']}', 100, 10, 10)")
     assert abs(low - float(by_sql)) < 0.03, (low, by_sql)
 
 
-def recall_of_other_kinds():
+def test_recall_of_sparse_quantized_and_multivectors(node):
     tap.same(recall(node, "mixed", using="words", hnsw_ef=[1, 500]), [1, 1])
     for name in ("tokens", "image"):
         assert recall(node, "mixed", using=name, hnsw_ef=[200])[0] > 0.9, name
     tap.same(recall(node, "mixed", using="unused", hnsw_ef=[16]), [None])
 
 
-def bad_requests():
+def test_bad_requests_are_refused(node):
     for body, status, text in (
         ({"using": "plain"}, 400, "Vector `plain` has no index"),
         ({"using": "other"}, 400, "other"),
@@ -178,7 +185,7 @@ def bad_requests():
     refused(node.request("POST", RECALL.format("none")), 404, "none")
 
 
-def access():
+def test_health_needs_read_access_and_recall_write_access(node):
     for key, statuses in (
         (None, (401, 401)),
         (READ_KEY, (200, 403)),
@@ -193,7 +200,7 @@ def access():
         tap.same(found, statuses, key)
 
 
-def strict_mode():
+def test_strict_mode_applies(node):
     limits = {"max_query_limit": 10, "search_max_hnsw_ef": 64, "max_timeout": 30, "read_rate_limit": 12}
     create(node, "strict", points=20, strict_mode_config={"enabled": True} | limits)
     path, cheap = RECALL.format("strict"), {"sample": 5, "hnsw_ef": [16, 64]}
@@ -207,44 +214,47 @@ def strict_mode():
     refused(node.request("POST", path, cheap), 400, "search_allow_exact")
 
 
-def timeouts():
+def test_a_timeout_cancels_the_statement(node):
     with open_transaction(node, f"LOCK TABLE {replicas(node, 'c')[0]['table']}"):
         for method, path in (("GET", INDEXES), ("POST", RECALL)):
             refused(node.request(method, path.format("c") + "?timeout=1"), 408, "timed out after 1s")
         tap.same(node.psql("SELECT count(*) FROM pg_locks WHERE NOT granted"), "0", "statements that still wait")
 
 
-def builds():
-    before = graph("c")
+def test_builds_that_run_and_wait_are_shown_beside_the_old_index(node):
+    before = graph(node, "c")
     # A concurrent build waits for older transactions, and the other collection's waits for that build.
     with open_transaction(node, f"LOCK TABLE {replicas(node, 'c')[0]['table']} IN ROW EXCLUSIVE MODE"):
         for name in ("c", "empty"):
             node.patch(f"/collections/{name}", {"vectors": {"": {"hnsw_config": {"m": 5}}}})
-        progress = wait_until(lambda: graph("c")["progress"], "the build")
+        progress = wait_until(lambda: graph(node, "c")["progress"], "the build")
         tap.same(sorted(progress), ["done", "phase", "total"])
-        wait_until(lambda: graph("c")["progress"]["phase"] == "waiting for writers before build", "the phase")
-        tap.same((graph("c")["state"], graph("c")["definition"]), ("building", before["definition"]))
-        tap.same((graph("empty")["state"], graph("empty")["progress"]), ("queued", None))
+        wait_until(lambda: graph(node, "c")["progress"]["phase"] == "waiting for writers before build", "the phase")
+        tap.same((graph(node, "c")["state"], graph(node, "c")["definition"]), ("building", before["definition"]))
+        tap.same((graph(node, "empty")["state"], graph(node, "empty")["progress"]), ("queued", None))
         assert recall(node, "c", hnsw_ef=[1000])[0] > 0.9
     # No request may fail while the new index takes the place of the old.
     deadline = time.monotonic() + 120
-    while indexes("c", "?full=true")["dense", ""]["state"] != "ready":
+    while indexes(node, "c", "?full=true")["dense", ""]["state"] != "ready":
         assert time.monotonic() < deadline, "the build does not end"
-    assert "m='5'" in graph("c")["definition"] and graph("c")["progress"] is None
+    assert "m='5'" in graph(node, "c")["definition"] and graph(node, "c")["progress"] is None
 
 
-def failed_build():
+def test_a_failed_build_is_shown_with_its_error_until_an_update_repeats_it(node):
     create(node, "failing", points=20)
-    node.psql(f"CREATE TABLE {graph('failing')['index']}_next ()")
+    node.psql(f"CREATE TABLE {graph(node, 'failing')['index']}_next ()")
     node.patch("/collections/failing", {"vectors": {"": {"hnsw_config": {"m": 5}}}})
-    wait_until(lambda: graph("failing")["state"] == "failed", "the failure")
-    assert "is not an index" in graph("failing")["error"] and graph("failing")["valid"], graph("failing")
-    node.psql(f"DROP TABLE {graph('failing')['index']}_next")
+    wait_until(lambda: graph(node, "failing")["state"] == "failed", "the failure")
+    shown = graph(node, "failing")
+    assert "is not an index" in shown["error"] and shown["valid"], shown
+    node.psql(f"DROP TABLE {graph(node, 'failing')['index']}_next")
     node.patch("/collections/failing", {})
-    wait_until(lambda: (graph("failing")["state"], graph("failing")["error"]) == ("ready", None), "the second try")
+    wait_until(
+        lambda: (graph(node, "failing")["state"], graph(node, "failing")["error"]) == ("ready", None), "the second try"
+    )
 
 
-def damaged_indexes():
+def test_a_missing_and_an_invalid_index_are_shown(node):
     create(node, "damaged", points=1000, shard_number=3)
     first, second, _ = (replica["indexes"][0]["index"] for replica in replicas(node, "damaged"))
     node.psql(f"DROP INDEX {first}")
@@ -262,7 +272,7 @@ def places(found):
     return [(replica["shard_id"], replica["peer_id"]) for replica in found]
 
 
-def through_any_peer():
+def test_each_peer_reports_all_replicas(peers):
     create(peers[0], "twice", shard_number=3, replication_factor=2)
     create(peers[0], "once", points=300, shard_number=3)
     owners = {peer.id: peer for peer in peers}
@@ -294,14 +304,15 @@ def expect_errors_of(peer, found, text):
             assert replica["error"] is None and replica["points"] is not None, replica
 
 
-def late_peer():
+def test_a_late_peer_leaves_the_other_reports_intact(peers):
     table = next(replica["table"] for replica in replicas(peers[0], "twice") if replica["peer_id"] == peers[1].id)
     with open_transaction(peers[1], f"LOCK TABLE {table}"):
         expect_errors_of(peers[1], replicas(peers[0], "twice", "?timeout=3"), "timed out after 3s")
         wait_until(lambda: peers[1].psql("SELECT count(*) FROM pg_locks WHERE NOT granted") == "0", "the cancellation")
 
 
-def older_peer():
+@pytest.mark.only_if(os.environ.get("VECEXTD_BEFORE"))
+def test_so_does_an_older_peer(cluster, peers):
     old = cluster.peer(bootstrap=peers[0])
     old.program = os.path.abspath(os.environ["VECEXTD_BEFORE"])
     wait_for_agreement([*peers, old.start()])
@@ -310,36 +321,10 @@ def older_peer():
     tap.same(recall(peers[0], "everywhere", hnsw_ef=[64]), [1])
 
 
-def dead_peer():
+def test_so_does_a_dead_peer_but_recall_needs_every_shard(peers):
     dead = peers[2].kill()
     found = replicas(peers[0], "twice")
     tap.same(len(found), 6)
     expect_errors_of(dead, found, f"Peer {dead.id}")
     assert recall(peers[0], "twice", hnsw_ef=[500])[0] > 0.9
     refused(peers[0].request("POST", RECALL.format("once")), 500, f"Peer {dead.id}")
-
-
-with Cluster() as cluster:
-    node = cluster.single({"service.api_key": KEY, "service.read_only_api_key": READ_KEY, "service.jwt_rbac": True})
-    node.start()
-    cluster.case("every kind of index is described", every_kind)
-    cluster.case("sizes and pending rows are those of PostgreSQL", pending_rows)
-    cluster.case("a collection may lack points or vectors, or be named by an alias", without_points_or_vectors)
-    cluster.case("recall grows with ef, and is that of hnsw_recall", recall_grows_with_ef)
-    cluster.case("recall of sparse, quantized and multivectors", recall_of_other_kinds)
-    cluster.case("bad requests are refused", bad_requests)
-    cluster.case("health needs read access, and recall write access", access)
-    cluster.case("strict mode applies", strict_mode)
-    cluster.case("a timeout cancels the statement", timeouts)
-    cluster.case("builds that run and wait are shown beside the old index", builds)
-    cluster.case("a failed build is shown with its error, until an update repeats it", failed_build)
-    cluster.case("a missing and an invalid index are shown", damaged_indexes)
-
-with Cluster() as cluster:
-    peers = cluster.start(3)
-    cluster.case("each peer reports all replicas", through_any_peer)
-    cluster.case("a late peer leaves the other reports intact", late_peer)
-    if os.environ.get("VECEXTD_BEFORE"):
-        cluster.case("so does an older peer", older_peer)
-    cluster.case("so does a dead peer, but recall needs every shard", dead_peer)
-tap.finish()

@@ -27,7 +27,7 @@ from upgrade import Build, roll
 
 SEED = int(os.environ.get("SEED", "1"))
 # backups.py has imported another module of that name.
-TRANSFERS = runpy.run_path(str(Path(__file__).with_name("transfers.py")))["SCENES"]
+TRANSFERS = runpy.run_path(str(Path(__file__).with_name("transfers.py")))
 SHORT_TRANSFERS = "snapshot moves a shard during throttled"
 LONG_TRANSFERS = "throttled|copied anew|are dropped|chain|aborted|when its (target|source) is killed|is deleted"
 
@@ -38,7 +38,15 @@ def others_names(peer, all_names=backups.names):
 
 
 def named(functions, *arguments):
-    return {function.__name__.replace("_", " "): partial(function, *arguments) for function in functions}
+    return {tap.name_of(function): partial(function, *arguments) for function in functions}
+
+
+def transfer_scenes(peers):
+    move, *others = (case for name, case in TRANSFERS.items() if name.startswith("test_"))
+    return {
+        f"{method} moves a shard during throttled updates": partial(move, method, "throttled", peers)
+        for method in TRANSFERS["METHODS"]
+    } | named(others, peers)
 
 
 def play(scenes, *shops, is_story=False):
@@ -56,7 +64,7 @@ def play(scenes, *shops, is_story=False):
             shop.check()
 
     for name in scenes if is_story else random.Random(SEED).sample(list(scenes), len(scenes)):
-        if re.search(os.environ.get("SCENES", ""), name):
+        if tap.is_selected(name):
             began = time.monotonic()
             if not shops[0].nodes[0].cluster.case(f"seed {SEED}: {name}", play_one, scenes[name]):
                 tap.finish()
@@ -104,21 +112,21 @@ def run_scenes(cluster, server):
 
     is_long = tap.in_long_run("a rolling restart, and more transfers and backups")
     chosen = LONG_TRANSFERS if is_long else SHORT_TRANSFERS
-    scenes = {name: partial(scene, peers) for name, scene in TRANSFERS.items() if re.search(chosen, name)}
+    scenes = {name: scene for name, scene in transfer_scenes(peers).items() if re.search(chosen, name)}
     play(scenes | named([a_backup_brings_back_a_collection_with_its_settings], shop), shop)
     if is_long:
+        in_place = named([backups.test_psql_restores_points_keys_and_aliases_in_place], peers, single)
         among_peers = [
-            backups.psql_restores_points_keys_and_aliases_in_place,
-            backups.backups_of_all_peers_take_turns,
-            backups.a_restore_excludes_backups_and_other_restores,
+            backups.test_backups_of_all_peers_take_turns,
+            backups.test_a_restore_excludes_backups_and_other_restores,
         ]
         to_one_node = [
-            backups.a_backup_moves_between_three_peers_and_one_node,
-            backups.a_change_meanwhile_starts_the_backup_again,
-            backups.a_dead_peer_leaves_nothing_and_is_replaced,
+            backups.test_a_backup_moves_between_three_peers_and_one_node,
+            backups.test_a_change_meanwhile_starts_the_backup_again,
+            backups.test_a_dead_peer_leaves_nothing_and_is_replaced,
         ]
         play(named([each_peer_restarts_while_clients_work], peers), shop)
-        play(named(among_peers, peers, single), shop, alone)
+        play(in_place | named(among_peers, peers), shop, alone)
         shop.drop("regions")  # a single node cannot restore shard keys
         play(named(to_one_node, peers, single), shop, alone)
 

@@ -8,11 +8,13 @@ import contextlib
 import os
 from pathlib import Path
 
+import pytest
 import tap
-from peers import Cluster, wait_for_agreement, wait_until
+from peers import wait_for_agreement, wait_until
 
 VECTORS = {"vectors": {"size": 2, "distance": "Dot"}}
 POINTS = [{"id": number, "vector": [number, 1]} for number in range(30)]
+SETTINGS = {"cluster.consensus.bootstrap_timeout_sec": 120}
 
 
 def raft(peer):
@@ -70,14 +72,19 @@ def tcp_sockets(pid):
     return [row for row in rows if f"socket:[{row.split()[9]}]" in links]
 
 
-def single_node_starts_no_etcd(cluster, peers):
+@pytest.fixture(scope="session")
+def peers():
+    return []
+
+
+def test_a_single_node_starts_no_etcd(cluster, peers):
     node = cluster.single().start()
     fill(node, "own", 1)
     tap.same((node.etcd_pid(), (node.storage / "consensus").exists()), (None, False))
     peers.append(node.stop())
 
 
-def peers_wait_for_their_bootstrap_peer(cluster, peers):
+def test_two_peers_join_at_once_when_their_bootstrap_peer_comes_up(cluster, peers):
     a = peers[0]
     b, c = cluster.peer(bootstrap=a), cluster.peer(bootstrap=a)
     a.clustered, b.by_variables, c.tells_uri = True, True, False
@@ -90,7 +97,7 @@ def peers_wait_for_their_bootstrap_peer(cluster, peers):
     fill(b, "c", 3)
 
 
-def five_peers_vote_and_agree(cluster, peers):
+def test_five_peers_vote_and_show_one_commit_though_one_was_killed_in_its_join(cluster, peers):
     d, e = (cluster.peer(bootstrap=peer).launch() for peer in peers[1:])
     peers += [d, e]
     wait_until((d.storage / "consensus/identity").exists, "the admission")
@@ -100,7 +107,7 @@ def five_peers_vote_and_agree(cluster, peers):
     tap.same([count(peer, "c") for peer in peers], [30] * 5)
 
 
-def etcd_is_private(_, peers):
+def test_etcd_has_no_tcp_socket_and_is_not_root(peers):
     for peer in peers:
         assert tcp_sockets(peer.process.pid), "the check sees no sockets at all"
         tap.same(tcp_sockets(peer.etcd_pid()), [])
@@ -108,13 +115,13 @@ def etcd_is_private(_, peers):
         tap.same((peer.storage / "consensus").stat().st_mode & 0o777, 0o700)
 
 
-def wiped_peer_without_shards_is_replaced(_, peers):
+def test_a_wiped_peer_without_shards_replaces_its_old_self(peers):
     old_id = peers[4].id
     assert peers[4].kill().wipe().start().id != old_id
     wait_for_agreement(peers)
 
 
-def peers_without_shards_are_removed(_, peers):
+def test_a_peer_without_shards_is_removed_by_another_or_by_itself(peers):
     a, b, _, d, e = peers
     tap.same(a.delete("/cluster/peer/5"), True, "an unknown peer")
     fails(a.request("DELETE", f"/cluster/peer/{b.id}"), 400, f"Cannot remove peer {b.id} as there are shards on it")
@@ -124,7 +131,7 @@ def peers_without_shards_are_removed(_, peers):
         peer.stop()
 
 
-def wiped_peer_with_shards_is_refused(cluster, peers):
+def test_a_wiped_peer_with_shards_ends_with_status_101(cluster, peers):
     a, b, c = peers
     wiped = cluster.peer(bootstrap=a)
     wiped.p2p_port = c.kill().p2p_port
@@ -133,14 +140,14 @@ def wiped_peer_with_shards_is_refused(cluster, peers):
     fails(a.request("DELETE", f"/cluster/peer/{b.id}?force=true"), 400, f"peer {c.id} does not answer")
 
 
-def peer_returns_at_a_new_address(_, peers):
+def test_a_peer_returns_at_a_new_address(peers):
     peers[2].bootstrap = None
     peers[2].move().start()
     wait_for_agreement(peers)
     tap.same(count(peers[0], "c"), 30)
 
 
-def start_without_a_majority_serves_reads(_, peers):
+def test_a_start_without_a_majority_serves_reads(peers):
     for peer in peers:
         peer.kill()
     a = peers[0].start()
@@ -150,7 +157,7 @@ def start_without_a_majority_serves_reads(_, peers):
     a.stop()
 
 
-def all_peers_move(_, peers):
+def test_all_peers_return_at_new_addresses(peers):
     for peer in peers:
         peer.move().bootstrap = peers[0]
     start_together(peers)
@@ -158,7 +165,7 @@ def all_peers_move(_, peers):
     tap.same([count(peer, "c") for peer in peers], [30] * 3)
 
 
-def absent_peer_is_told_and_keeps_its_data(_, peers):
+def test_a_peer_that_was_removed_while_down_is_told_so_and_serves_reads(peers):
     a, b, _ = peers
     lost = local_points(a)
     remove(peers, a.stop(), b, force=True)
@@ -169,7 +176,7 @@ def absent_peer_is_told_and_keeps_its_data(_, peers):
         a.stop()
 
 
-def leader_is_removed_but_not_the_last_peer(_, peers):
+def test_the_leader_is_removed_but_not_the_last_peer(peers):
     leader = leader_of(peers)
     kept = local_points(leader)
     remove(peers, leader, leader, force=True)
@@ -179,25 +186,3 @@ def leader_is_removed_but_not_the_last_peer(_, peers):
     fails(last.request("DELETE", f"/cluster/peer/{last.id}?force=true"), 400, "it is the last peer")
     fill(last, "after", 2)
     tap.same(count(last, "after"), 30)
-
-
-CASES = {
-    "a single node starts no etcd": single_node_starts_no_etcd,
-    "two peers join at once when their bootstrap peer comes up": peers_wait_for_their_bootstrap_peer,
-    "five peers vote and show one commit, though one was killed in its join": five_peers_vote_and_agree,
-    "etcd has no TCP socket and is not root": etcd_is_private,
-    "a wiped peer without shards replaces its old self": wiped_peer_without_shards_is_replaced,
-    "a peer without shards is removed by another or by itself": peers_without_shards_are_removed,
-    "a wiped peer with shards ends with status 101": wiped_peer_with_shards_is_refused,
-    "a peer returns at a new address": peer_returns_at_a_new_address,
-    "a start without a majority serves reads": start_without_a_majority_serves_reads,
-    "all peers return at new addresses": all_peers_move,
-    "a peer that was removed while down is told so and serves reads": absent_peer_is_told_and_keeps_its_data,
-    "the leader is removed, but not the last peer": leader_is_removed_but_not_the_last_peer,
-}
-
-with Cluster({"cluster.consensus.bootstrap_timeout_sec": 120}) as running:
-    members = []
-    for name, function in CASES.items():
-        running.case(name, function, running, members)
-tap.finish()

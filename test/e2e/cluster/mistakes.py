@@ -6,8 +6,9 @@ import os
 import signal
 import subprocess
 
+import pytest
 import tap
-from peers import Cluster, wait_for_agreement, wait_until
+from peers import wait_for_agreement, wait_until
 
 POINTS = {"points": [{"id": number, "vector": [number, 1]} for number in range(30)]}
 UPSERT = "/collections/c/points?wait=true"
@@ -31,7 +32,29 @@ def leads(peer):
     return peer.get("/cluster")["raft_info"]["role"] == "Leader"
 
 
-def wiped_first_peer(a, b, c, spare):
+@pytest.fixture(scope="session")
+def peers(cluster):
+    peers = cluster.start(3)
+    peers[0].put("/collections/c?timeout=60", {"vectors": {"size": 2, "distance": "Dot"}})
+    peers[0].put(UPSERT, POINTS)
+    return peers
+
+
+@pytest.fixture(scope="session")
+def spare(cluster):
+    return cluster.peer(name="spare")
+
+
+@pytest.fixture(autouse=True)
+def no_harm(peers, final_steps):
+    def check():
+        wait_for_agreement(peers)
+        tap.same([peer.post("/collections/c/points/count", {})["count"] for peer in peers], [30] * 3)
+
+    final_steps.append(check)
+
+
+def test_a_wiped_first_peer_founds_no_second_cluster(a, spare):
     spare.p2p_port = a.stop().p2p_port
     is_refused(spare, f"a running cluster expects its peer {a.id}")
     assert not (spare.storage / "consensus/identity").exists()
@@ -39,19 +62,19 @@ def wiped_first_peer(a, b, c, spare):
     a.start()
 
 
-def newcomer_with_a_taken_port(a, b, c, spare):
+def test_a_newcomer_whose_rest_port_is_taken_ends_before_it_joins(a, spare):
     spare.bootstrap, spare.http_port = a, a.http_port
     is_refused(spare, "cannot listen on", 1)
     assert not (spare.storage / "consensus/identity").exists()
     spare.move()
 
 
-def storage_moved_without_hidden_files(a, b, c, spare):
+def test_a_peer_keeps_its_id_without_the_file_peer_id(c):
     (c.stop().storage / ".peer_id").unlink()
     c.start()
 
 
-def address_of_another_peer(a, b, c, spare):
+def test_a_peer_cannot_return_under_the_uri_of_a_running_one(b, c):
     c.stop().settings["cluster.p2p.port"] = c.p2p_port
     c.p2p_port = b.p2p_port
     is_refused(c, f"belongs to peer {b.id}, which is running")
@@ -59,13 +82,13 @@ def address_of_another_peer(a, b, c, spare):
     c.start()
 
 
-def copy_beside_its_original(a, b, c, spare):
+def test_a_copy_of_a_running_peers_storage_is_refused_also_after_that_peer_has_moved(a, b, c, spare):
     subprocess.run(["cp", "-a", c.stop().storage, spare.wipe().storage], check=True)
     wait_for_agreement([a, b, c.move().start()])
     is_refused(spare, f"peer {c.id} is already running at {c.uri}")
 
 
-def copy_beside_its_frozen_original(a, b, c, spare):
+def test_a_peer_stands_down_when_its_copy_has_started_unseen(c, spare):
     c.process.send_signal(signal.SIGSTOP)
     try:
         spare.launch().wait_ready("/livez")  # it is not ready while its etcd fails on the older log
@@ -78,7 +101,7 @@ def copy_beside_its_frozen_original(a, b, c, spare):
     c.restart()
 
 
-def frozen_etcd(a, b, c, spare):
+def test_a_frozen_etcd_is_reported_and_no_removal_counts_on_its_vote(a, b, c):
     os.kill(c.etcd_pid(), signal.SIGSTOP)
     try:
         wait_until(lambda: "etcd has not answered" in consensus(c).get("err", ""), "the report")
@@ -88,7 +111,7 @@ def frozen_etcd(a, b, c, spare):
         os.kill(c.etcd_pid(), signal.SIGCONT)
 
 
-def leader_that_cannot_write(a, b, c, spare):
+def test_a_leader_that_cannot_save_the_state_hands_over_and_catches_up_later(a, b, c):
     leader = wait_until(lambda: next(filter(leads, (a, b, c)), None), "a leader")
     others = [peer for peer in (a, b, c) if peer is not leader]
     state = leader.storage / "consensus/state"
@@ -101,29 +124,3 @@ def leader_that_cannot_write(a, b, c, spare):
     finally:
         state.rmdir()
     wait_until(lambda: leader.get("/collections/d"), "the missed change")
-
-
-def does_no_harm(mistake, peers, spare):
-    mistake(*peers, spare)
-    wait_for_agreement(peers)
-    tap.same([peer.post("/collections/c/points/count", {})["count"] for peer in peers], [30] * 3)
-
-
-CASES = {
-    "a wiped first peer founds no second cluster": wiped_first_peer,
-    "a newcomer whose REST port is taken ends before it joins": newcomer_with_a_taken_port,
-    "a peer keeps its id without the file .peer_id": storage_moved_without_hidden_files,
-    "a peer cannot return under the URI of a running one": address_of_another_peer,
-    "a copy of a running peer's storage is refused, also after that peer has moved": copy_beside_its_original,
-    "a peer stands down when its copy has started unseen": copy_beside_its_frozen_original,
-    "a frozen etcd is reported, and no removal counts on its vote": frozen_etcd,
-    "a leader that cannot save the state hands over, and catches up later": leader_that_cannot_write,
-}
-
-with Cluster() as cluster:
-    members, fourth = cluster.start(3), cluster.peer(name="spare")
-    members[0].put("/collections/c?timeout=60", {"vectors": {"size": 2, "distance": "Dot"}})
-    members[0].put(UPSERT, POINTS)
-    for name, function in CASES.items():
-        cluster.case(name, does_no_harm, function, members, fourth)
-tap.finish()

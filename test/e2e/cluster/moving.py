@@ -1,24 +1,19 @@
 # moving.py: what the suites of transfers, shard keys and resharding share.
 #
 # `Shards` is a collection as its operator sees it. `Points` knows what a part of it must contain,
-# and has the clients that work on it while shards move. play() runs the scenes of a suite on one
-# cluster. SCENES=PATTERN selects them by name.
+# and has the clients that work on it while shards move.
 
 import contextlib
 import itertools
 import json
 import os
 import random
-import re
 import threading
-import time
 import uuid
 from concurrent.futures import ThreadPoolExecutor
 
 import gate
-import tap
-from api import with_schema_check
-from peers import Cluster, Peer, wait_for_agreement, wait_until
+from peers import wait_for_agreement, wait_until
 from replicated import Replicated
 from tap import same
 
@@ -340,41 +335,3 @@ def remove_by_force(peers, peer, *collections):
     same(peers[0].delete(f"/cluster/peer/{peer.id}?force=true&timeout=60"), True)
     peer.kill()
     wait_for_agreement(peers)
-
-
-def play(scenes, settings=None, settings_of_first=None):
-    """A scene is a function of the list of peers. It finds at least three, and no collection."""
-    Peer.request = _with_cheap_schema_check(Peer.request)
-    with Cluster(settings) as cluster:
-        peers = []
-        for name, scene in scenes.items():
-            if not re.search(os.environ.get("SCENES", ""), name):
-                continue
-            if not peers:
-                peers = cluster.start(3, settings_of_first)
-                gate.install(*peers)
-            began = time.monotonic()
-            if not cluster.case(name, _play_one, scene, peers):
-                while peers:  # the next scene must not inherit the fault
-                    if (peer := peers.pop()).is_running:
-                        peer.kill()
-            print(f"# {time.monotonic() - began:.1f} s", flush=True)
-    tap.finish()
-
-
-def _with_cheap_schema_check(request):
-    """Checking whole scrolls would take longer than all else."""
-    checked = with_schema_check(request)
-
-    def send(peer, method, path, body=None):
-        return (request if body and body.get("limit") == ALL else checked)(peer, method, path, body)
-
-    return send
-
-
-def _play_one(scene, peers):
-    while len(peers) < 3:
-        join(peers)
-    scene(peers)
-    for collection in peers[0].get("/collections")["collections"]:
-        peers[0].delete(f"/collections/{collection['name']}?timeout=60")

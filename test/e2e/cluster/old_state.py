@@ -2,13 +2,13 @@
 # It loses no update and serves no old data.
 
 import contextlib
-import functools
 import shutil
 import signal
 import subprocess
 
+import pytest
 from api import refused
-from moving import Shards, play, remove_by_force
+from moving import Shards, remove_by_force
 from peers import process_tree, send_signal, wait_for_agreement, wait_until
 from replicated import read_etcd
 from tap import same
@@ -17,6 +17,8 @@ OLDER = "this database is an older copy"
 CUT_OFF = "cannot reach half of the cluster's peers"
 BEHIND = "has not applied the last change"
 UNSURE = "could lack acknowledged updates"
+SETTINGS = {"cluster.replica_timeout_ms": 3000}
+pytest_plugins = ["moving_fixtures"]
 
 
 def attempt(peer, name, number, timeout=1, **fields):
@@ -90,51 +92,7 @@ def start_older_leader(peers, part):
     return shards, leader, follower
 
 
-def older_leader(part, peers):
-    shards, leader, follower = start_older_leader(peers, part)
-    follower.start()
-    shards.check()
-    write(leader, "c", 4)
-    same([ids(peer, "c", 1) for peer in peers], [[1, 2, 4]] * 3)
-
-
-def only_the_older_copy_is_left(peers):
-    shards, leader, follower = start_older_leader(peers, "")
-    remove_by_force(peers, follower, shards)
-    write(leader, "c", 4)
-    same(ids(leader, "c"), [1, 4])
-
-
-def copy_of_a_running_follower(peers):
-    """No start lies between the copy and the loss. Raft's leader remembers a longer log of that peer."""
-    shards, leader, follower, _ = pair(peers)
-    restore, warnings = back_up(follower.freeze()), follower.log().count(OLDER)
-    write_and_await_mark(leader, follower.thaw())
-    follower.kill()
-    restore()
-    same(ids(follower.start(), "c", 1), [1, 2])
-    assert follower.log().count(OLDER) > warnings
-    wait_for_agreement(peers)
-    shards.check()
-
-
-def database_goes_back_under_its_peer(peers):
-    shards, leader, follower, _ = pair(peers)
-    restore = back_up(follower.freeze(), "postgres/data")
-    write_and_await_mark(leader, follower.thaw())
-    server = process_tree(follower.postgres_pid())
-    follower.freeze()
-    try:
-        send_signal(server, signal.SIGKILL)
-        restore()
-    finally:
-        follower.thaw()
-    wait_until(lambda: shards.events()["evictions"], "the distrust of the older replica")
-    shards.check()
-    same(ids(follower, "c", 1), [1, 2])
-
-
-def restarts_raise_no_doubt(peers):
+def test_a_crash_and_a_restart_are_not_taken_for_an_older_disk(peers):
     shards, leader, follower, _ = pair(peers)
     leader.kill().start()
     follower.restart()
@@ -174,7 +132,7 @@ def point_alias_at(peer, name):
     peer.post("/collections/aliases?timeout=3", {"actions": [action]})
 
 
-def alias_is_switched(peers):
+def test_a_peer_that_has_missed_the_switch_of_an_alias_refuses_only_that_alias(peers):
     for number, name in enumerate(("old", "new")):
         Shards(peers, name, replication_factor=3)
         write(peers[0], name, number)
@@ -189,7 +147,7 @@ def alias_is_switched(peers):
     same((ids(stale, "live"), ids(stale, "old")), ([1, 8], [0]))
 
 
-def tenant_gets_its_key(peers):
+def test_a_peer_that_has_missed_a_new_shard_key_does_not_use_its_fallback(peers):
     shards = Shards(peers, sharding_method="custom", replication_factor=3)
     shards.create_key("shared")
     selector = {"target": "tenant", "fallback": "shared"}
@@ -202,7 +160,7 @@ def tenant_gets_its_key(peers):
     same(ids(stale, "c", shard_key="shared"), [1, 3])
 
 
-def collection_is_created_anew(peers):
+def test_a_peer_that_starts_alone_does_not_serve_a_deleted_collection(peers):
     shards = Shards(peers)
     holder, other, _ = *shards.roles(), *shards.spare()
     write(holder, "c", 1)
@@ -216,7 +174,7 @@ def collection_is_created_anew(peers):
     same(ids(holder, "c"), [3])
 
 
-def snapshot_of_an_evicted_replica(peers):
+def test_a_peer_that_starts_alone_takes_no_snapshot(peers):
     shards, leader, follower, _ = pair(peers)
     follower.stop()
     write(leader, "c", 2)
@@ -231,18 +189,46 @@ def snapshot_of_an_evicted_replica(peers):
     same(ids(leader, "c"), [1, 2])
 
 
-SCENES = {
-    "a crash and a restart are not taken for an older disk": restarts_raise_no_doubt,
-    "a peer that has missed the switch of an alias refuses only that alias": alias_is_switched,
-    "a peer that has missed a new shard key does not use its fallback": tenant_gets_its_key,
-    "a peer that starts alone does not serve a deleted collection": collection_is_created_anew,
-    "a peer that starts alone takes no snapshot": snapshot_of_an_evicted_replica,
-    "a leader on an older disk waits for its follower": functools.partial(older_leader, ""),
-    "so does a leader whose database alone is older": functools.partial(older_leader, "postgres"),
-    "a copy of a running follower's disk is noticed and repaired": copy_of_a_running_follower,
-    "so is a database that goes back while its peer runs": database_goes_back_under_its_peer,
-    "an older replica serves again when the newer one is removed by force": only_the_older_copy_is_left,
-}
+@pytest.mark.parametrize("part", ["", "postgres"], ids=["whole storage", "database alone"])
+def test_a_leader_on_an_older_disk_waits_for_its_follower(part, peers):
+    shards, leader, follower = start_older_leader(peers, part)
+    follower.start()
+    shards.check()
+    write(leader, "c", 4)
+    same([ids(peer, "c", 1) for peer in peers], [[1, 2, 4]] * 3)
 
-if __name__ == "__main__":
-    play(SCENES, {"cluster.replica_timeout_ms": 3000})
+
+def test_a_copy_of_a_running_followers_disk_is_noticed_and_repaired(peers):
+    """No start lies between the copy and the loss. Raft's leader remembers a longer log of that peer."""
+    shards, leader, follower, _ = pair(peers)
+    restore, warnings = back_up(follower.freeze()), follower.log().count(OLDER)
+    write_and_await_mark(leader, follower.thaw())
+    follower.kill()
+    restore()
+    same(ids(follower.start(), "c", 1), [1, 2])
+    assert follower.log().count(OLDER) > warnings
+    wait_for_agreement(peers)
+    shards.check()
+
+
+def test_so_is_a_database_that_goes_back_while_its_peer_runs(peers):
+    shards, leader, follower, _ = pair(peers)
+    restore = back_up(follower.freeze(), "postgres/data")
+    write_and_await_mark(leader, follower.thaw())
+    server = process_tree(follower.postgres_pid())
+    follower.freeze()
+    try:
+        send_signal(server, signal.SIGKILL)
+        restore()
+    finally:
+        follower.thaw()
+    wait_until(lambda: shards.events()["evictions"], "the distrust of the older replica")
+    shards.check()
+    same(ids(follower, "c", 1), [1, 2])
+
+
+def test_an_older_replica_serves_again_when_the_newer_one_is_removed_by_force(peers):
+    shards, leader, follower = start_older_leader(peers, "")
+    remove_by_force(peers, follower, shards)
+    write(leader, "c", 4)
+    same(ids(leader, "c"), [1, 4])

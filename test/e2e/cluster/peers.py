@@ -1,9 +1,5 @@
 # peers.py: throw-away vecextd processes on loopback, as peers of a cluster or as single nodes.
-#
-#     with Cluster() as cluster:
-#         a, b, c = cluster.start(3)
-#         cluster.case("a collection is seen by all", is_seen_by_all, a, b, c)
-#     tap.finish()
+# cluster_fixtures.py hands them to the cases of pytest.
 #
 # STAGE_BIN names the PostgreSQL to use, and VECEXTD the program (default: build/cluster/vecextd).
 # Nothing is built here; test/e2e/run.sh does that. Settings are given
@@ -20,12 +16,11 @@ import shutil
 import signal
 import ssl
 import subprocess
-import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, ClassVar, NamedTuple
 
 import tap
 import waiting
@@ -357,9 +352,11 @@ def _describe(pid):
 class Cluster:
     """Owns processes, ports and files until its `with` block ends. `settings` apply to every peer."""
 
+    in_use: ClassVar[list["Cluster"]] = []
+
     def __init__(self, settings=None, tls=False, parent="/var/tmp"):
         os.umask(0o022)
-        signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+        signal.signal(signal.SIGTERM, signal.default_int_handler)  # pytest would go on after sys.exit()
         # PostgreSQL's user must reach the files, and the paths of Unix sockets must be short.
         self.directory = Path(tempfile.mkdtemp(prefix="vecext-cluster-", dir=parent))
         self.directory.chmod(0o755)
@@ -369,6 +366,8 @@ class Cluster:
         self.settings = SMALL_NODE | (self.authority("authority").settings if tls else {}) | (settings or {})
 
     def __enter__(self):
+        self.in_use.append(self)
+        self._held.callback(self.in_use.remove, self)
         return self
 
     def __exit__(self, kind, error, traceback):

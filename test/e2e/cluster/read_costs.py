@@ -8,8 +8,8 @@ from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import quote
 
-import tap
-from peers import Cluster, wait_until
+import pytest
+from peers import wait_until
 from tap import same
 
 SETTINGS = {
@@ -84,7 +84,28 @@ def stays_cheap(small, large):
     assert 0 < large <= 2 * small + 30, f"{small} buffers became {large}"
 
 
-def pages_of_a_slice_are_complete(node):
+@pytest.fixture(scope="session")
+def node(cluster):
+    node = cluster.single().start()
+    node.psql("CREATE EXTENSION pg_stat_statements")
+    node.put(C, {"vectors": {"v": {"size": 2, "distance": "Dot"}}})
+    for name, kind in {"half": "keyword", "stars": "integer", "at": "float"}.items():
+        node.put(f"{C}/index?wait=true", {"field_name": name, "field_schema": kind})
+    return node
+
+
+@pytest.fixture(scope="session", autouse=True)
+def costs(node):
+    return [costs_after(node, ids) for ids in (range(5), range(5, 3000), range(3000, 30000))]
+
+
+@pytest.mark.parametrize("read", READS)
+def test_at_most_twice_the_buffers(costs, read):
+    _, small, large = costs
+    stays_cheap(small[read], large[read])
+
+
+def test_the_pages_of_a_slice_are_complete(node):
     def scroll(**body):
         return node.post(f"{C}/points/scroll", {"filter": SLICE, "with_payload": False} | body)
 
@@ -100,36 +121,18 @@ def pages_of_a_slice_are_complete(node):
     same(len({point["id"] for point in sample} & set(newest)), 10)
 
 
-def a_last_page_is_read_once(node):
+def test_a_short_last_page_of_a_slice_is_read_once(node):
     rare = {"key": "at", "range": {"lt": 5}}
     plain, sliced = ({"filter": {"must": must}, "limit": 50} for must in ([rare], [rare, SLICE["must"][1]]))
     stays_cheap(*(buffers(node, f"{C}/points/scroll", body) for body in (plain, sliced)))
 
 
-def a_large_shard_estimates_facets(node):
-    path, size = "/collections/large", 120000
-    node.put(path, {"vectors": {}})
-    for first in range(0, size, 10000):
-        ids = range(first, first + 10000)
-        points = [{"id": i, "vector": {}, "payload": {"k": min(i % 7, 2), "pad": "x" * 150}} for i in ids]
-        node.put(f"{path}/points?wait=true", {"points": points})
-    node.put(f"{path}/index?wait=true", {"field_name": "k", "field_schema": "integer"})
-    node.post(f"{path}/points/delete?wait=true", {"points": [i for i in range(size) if i % 7 == 0 and i % 2 == 0]})
-    counts = Counter(min(i % 7, 2) for i in range(size) if i % 14).most_common()
-    exact, estimated = (node.post(f"{path}/facet", {"key": "k"} | more)["hits"] for more in ({"exact": True}, {}))
-    same([(hit["value"], hit["count"]) for hit in exact], counts)
-    same(estimated[:2], exact[:2])
-    assert 0.8 < estimated[2]["count"] / exact[2]["count"] < 1.2, estimated
-    cost = buffers(node, f"{path}/facet", {"key": "k"})
-    assert cost < 1000, f"it took {cost} buffers, where the table has about 4,000"
-
-
-def impossible_filters_read_nothing(node):
+def test_an_impossible_min_should_reads_no_page(node):
     same(node.post(f"{C}/points/count", {"filter": IMPOSSIBLE})["count"], 0)
     same(buffers(node, f"{C}/points/count", {"filter": IMPOSSIBLE}), 0)
 
 
-def answers_are_right(node):
+def test_pages_and_counts_are_right_also_after_deletions(node):
     newest = sorted(range(1, 30000, 2), key=lambda i: -payload(i)["at"])
     page = node.post(f"{C}/points/scroll", NEWEST | {"filter": HALF | {"must_not": [{"has_id": newest[:20]}]}})
     same([point["id"] for point in page["points"]], newest[20:70])
@@ -141,28 +144,13 @@ def answers_are_right(node):
     same(node.get(C)["payload_schema"]["stars"]["points"], 14998)
 
 
-def stored_indexes_get_short_pending_lists(node):
+def test_a_start_shortens_the_pending_lists(node):
     node.psql("ALTER INDEX qdrant_storage.c1_s0_p1 RESET (gin_pending_list_limit)")
     node.restart()
     same(node.psql("SELECT reloptions FROM pg_class WHERE relname = 'c1_s0_p1'"), "{gin_pending_list_limit=64}")
 
 
-def reads_follow_a_replaced_table(node):
-    """A snapshot's recovery replaces a table in this way."""
-    table, count = "qdrant_storage.c1_s0", {"filter": {"must": [{"key": "half", "match": {"value": "0"}}]}}
-    same(node.post(f"{C}/points/count", count)["count"], 15000)
-    locks = f"SELECT count(*) > 0 FROM pg_locks WHERE relation = '{table}'::regclass AND"
-    replacement = f"""SET statement_timeout = '60s'; LOCK {table};
-        DO $$ BEGIN WHILE NOT ({locks} NOT granted) LOOP PERFORM pg_sleep(0.01); END LOOP; END $$;
-        ALTER TABLE {table} RENAME TO replaced; CREATE TABLE {table} AS TABLE qdrant_storage.replaced LIMIT 7"""
-    with ThreadPoolExecutor() as threads:
-        done = threads.submit(node.psql, replacement)
-        wait_until(lambda: node.psql(f"{locks} mode = 'AccessExclusiveLock'") == "t", "the lock")
-        same(node.post(f"{C}/points/count", count)["count"], 7)
-        done.result()
-
-
-def tenants_get_an_index(node):
+def test_m_of_0_with_payload_m_gives_an_index_which_serves_exact_searches(node):
     lots, path = random.Random(1), "/collections/tenants"
     node.put(path, {"vectors": {"size": 576, "distance": "Euclid"}, "hnsw_config": {"m": 0, "payload_m": 16}})
     vectors = [[lots.randrange(100) for _ in range(576)] for _ in range(1500)]
@@ -178,7 +166,7 @@ def tenants_get_an_index(node):
     stays_cheap(cost, buffers(node, f"{path}/points/query", query))
 
 
-def gaps_get_partial_indexes(node):
+def test_is_null_is_empty_and_has_vector_get_partial_indexes(node):
     path, ids = "/collections/gaps", range(10500)
     name, key = "it's {a} tag", '"it\'s {a} tag"'
     tags = {i: [f"t{i % 7}"] for i in ids} | {8: None, 9: ["t2", None], 10: []}
@@ -223,7 +211,7 @@ def gaps_get_partial_indexes(node):
     same(built(), "1")
 
 
-def an_old_snapshot_holds_up_no_change(node):
+def test_their_builds_hold_up_no_change_beside_a_long_statement(node):
     """The read asks for a partial index, whose build would wait for that snapshot."""
     path, sleeper = "/collections/gaps", "FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
     node.put(f"{path}/index?wait=true", {"field_name": "first", "field_schema": "keyword"})
@@ -238,28 +226,34 @@ def an_old_snapshot_holds_up_no_change(node):
     same(node.psql("SELECT count(*) FROM pg_index WHERE NOT indisvalid"), "0")
 
 
-def main():
-    with Cluster(SETTINGS) as cluster:
-        node = cluster.single().start()
-        node.psql("CREATE EXTENSION pg_stat_statements")
-        node.put(C, {"vectors": {"v": {"size": 2, "distance": "Dot"}}})
-        for name, kind in {"half": "keyword", "stars": "integer", "at": "float"}.items():
-            node.put(f"{C}/index?wait=true", {"field_name": name, "field_schema": kind})
-        _, small, large = (costs_after(node, ids) for ids in (range(5), range(5, 3000), range(3000, 30000)))
-        for name in READS:
-            tap.case(f"{name}: at most twice the buffers", stays_cheap, small[name], large[name])
-        cluster.case("the pages of a slice are complete", pages_of_a_slice_are_complete, node)
-        cluster.case("a short last page of a slice is read once", a_last_page_is_read_once, node)
-        cluster.case("an impossible min_should reads no page", impossible_filters_read_nothing, node)
-        cluster.case("pages and counts are right, also after deletions", answers_are_right, node)
-        cluster.case("a start shortens the pending lists", stored_indexes_get_short_pending_lists, node)
-        cluster.case("m = 0 with payload_m gives an index, which serves exact searches", tenants_get_an_index, node)
-        cluster.case("is_null, is_empty and has_vector get partial indexes", gaps_get_partial_indexes, node)
-        cluster.case("their builds hold up no change beside a long statement", an_old_snapshot_holds_up_no_change, node)
-        cluster.case("a large shard estimates facets, unless they must be exact", a_large_shard_estimates_facets, node)
-        cluster.case("a count that waits for a lock reads the new table", reads_follow_a_replaced_table, node)
-    tap.finish()
+def test_a_large_shard_estimates_facets_unless_they_must_be_exact(node):
+    path, size = "/collections/large", 120000
+    node.put(path, {"vectors": {}})
+    for first in range(0, size, 10000):
+        ids = range(first, first + 10000)
+        points = [{"id": i, "vector": {}, "payload": {"k": min(i % 7, 2), "pad": "x" * 150}} for i in ids]
+        node.put(f"{path}/points?wait=true", {"points": points})
+    node.put(f"{path}/index?wait=true", {"field_name": "k", "field_schema": "integer"})
+    node.post(f"{path}/points/delete?wait=true", {"points": [i for i in range(size) if i % 7 == 0 and i % 2 == 0]})
+    counts = Counter(min(i % 7, 2) for i in range(size) if i % 14).most_common()
+    exact, estimated = (node.post(f"{path}/facet", {"key": "k"} | more)["hits"] for more in ({"exact": True}, {}))
+    same([(hit["value"], hit["count"]) for hit in exact], counts)
+    same(estimated[:2], exact[:2])
+    assert 0.8 < estimated[2]["count"] / exact[2]["count"] < 1.2, estimated
+    cost = buffers(node, f"{path}/facet", {"key": "k"})
+    assert cost < 1000, f"it took {cost} buffers, where the table has about 4,000"
 
 
-if __name__ == "__main__":
-    main()
+def test_a_count_that_waits_for_a_lock_reads_the_new_table(node):
+    """A snapshot's recovery replaces a table in this way."""
+    table, count = "qdrant_storage.c1_s0", {"filter": {"must": [{"key": "half", "match": {"value": "0"}}]}}
+    same(node.post(f"{C}/points/count", count)["count"], 15000)
+    locks = f"SELECT count(*) > 0 FROM pg_locks WHERE relation = '{table}'::regclass AND"
+    replacement = f"""SET statement_timeout = '60s'; LOCK {table};
+        DO $$ BEGIN WHILE NOT ({locks} NOT granted) LOOP PERFORM pg_sleep(0.01); END LOOP; END $$;
+        ALTER TABLE {table} RENAME TO replaced; CREATE TABLE {table} AS TABLE qdrant_storage.replaced LIMIT 7"""
+    with ThreadPoolExecutor() as threads:
+        done = threads.submit(node.psql, replacement)
+        wait_until(lambda: node.psql(f"{locks} mode = 'AccessExclusiveLock'") == "t", "the lock")
+        same(node.post(f"{C}/points/count", count)["count"], 7)
+        done.result()

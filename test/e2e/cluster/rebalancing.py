@@ -12,6 +12,7 @@ from tap import same
 
 PATH = "/cluster/rebalance"
 REMAINING = "cluster_rebalance_moves_remaining"
+pytest_plugins = ["moving_fixtures"]
 
 
 def counts(shards):
@@ -38,7 +39,7 @@ def held_drain(shards):
         yield gate.wait_for_row(*others)
 
 
-def nothing_to_do(peers):
+def test_rebalancing_leaves_an_even_cluster_alone_and_refuses_an_impossible_drain(peers):
     same((peers[0].get(PATH), peers[1].delete(PATH)), (None, False))
     Shards(peers, shard_number=3)
     same(peers[2].post(PATH), {"status": "done", "moves_total": 0, "moves_done": 0, "bytes_total": 0, "moves": []})
@@ -47,7 +48,7 @@ def nothing_to_do(peers):
         same(peers[0].request("POST", PATH, {"drain": [drained]}).status, 400)
 
 
-def dry_run(peers):
+def test_rebalancing_lists_its_moves_and_their_sizes_in_a_dry_run(peers):
     shards = Shards(peers, shard_number=3, replication_factor=2)
     Points(shards)
     drained, last = peers[0], peers[1].get(PATH)
@@ -64,25 +65,7 @@ def dry_run(peers):
     same((peers[1].get(PATH), counts(shards), shards.transfers()), (last, [2, 2, 2], []))
 
 
-def join_and_drain(peers):
-    both = Shards(peers, shard_number=2, replication_factor=2), Shards(peers, "second", shard_number=4)
-    points = Points(both[0])
-    with points.load():
-        new = join(peers)
-        for shards in both:
-            shards.peers.append(new)
-        same(new.post(PATH)["moves_total"], 2)
-        same(wait_for_end(new)["moves_done"], 2)
-        same([counts(shards) for shards in both], [[1] * 4] * 2)
-        peers[0].post(PATH, {"drain": [new.id]})
-        wait_for_end(peers[0])
-    for shards in both:
-        shards.check()
-    same(sorted(map(sum, zip(*map(counts, both), strict=True))), [0, 2, 3, 3])
-    points.check()
-
-
-def restore_replicas(peers):
+def test_rebalancing_restores_missing_replicas_on_request(peers):
     shards = Shards(peers, shard_number=3)
     points = Points(shards)
     peers[0].patch(shards.path, {"params": {"replication_factor": 2}})
@@ -94,7 +77,7 @@ def restore_replicas(peers):
     shards.check(points)
 
 
-def stop(peers):
+def test_rebalancing_shows_its_progress_and_can_be_stopped(peers):
     shards = Shards(peers, shard_number=3, replication_factor=2)
     points = Points(shards)
     with held_drain(shards):
@@ -110,7 +93,7 @@ def stop(peers):
     assert any("rebalance:" in peer.log() for peer in peers)
 
 
-def restart_of_driver(peers):
+def test_rebalancing_survives_the_death_of_rafts_leader(peers):
     """Raft's leader is the likeliest to drive it. That peer is drained, so it is the target of no move."""
     leader = next(peer for peer in peers if peer.id == peers[0].get("/cluster")["raft_info"]["leader"])
     shards = Shards(sorted(peers, key=lambda peer: peer is leader), shard_number=3, replication_factor=2)
@@ -122,7 +105,7 @@ def restart_of_driver(peers):
     same(counts(shards), [3, 3, 0])
 
 
-def failure(peers):
+def test_rebalancing_fails_with_its_transfer(peers):
     shards = Shards(peers, shard_number=3, replication_factor=2)
     points = Points(shards)
     with held_drain(shards) as target:
@@ -133,12 +116,20 @@ def failure(peers):
     shards.check(points)
 
 
-SCENES = {
-    "rebalancing leaves an even cluster alone, and refuses an impossible drain": nothing_to_do,
-    "rebalancing lists its moves and their sizes in a dry run": dry_run,
-    "rebalancing restores missing replicas on request": restore_replicas,
-    "rebalancing shows its progress, and can be stopped": stop,
-    "rebalancing survives the death of Raft's leader": restart_of_driver,
-    "rebalancing fails with its transfer": failure,
-    "rebalancing fills a new peer, and drains it again": join_and_drain,  # last, because it leaves four peers
-}
+# This leaves four peers, so it is the last case here.
+def test_rebalancing_fills_a_new_peer_and_drains_it_again(peers):
+    both = Shards(peers, shard_number=2, replication_factor=2), Shards(peers, "second", shard_number=4)
+    points = Points(both[0])
+    with points.load():
+        new = join(peers)
+        for shards in both:
+            shards.peers.append(new)
+        same(new.post(PATH)["moves_total"], 2)
+        same(wait_for_end(new)["moves_done"], 2)
+        same([counts(shards) for shards in both], [[1] * 4] * 2)
+        peers[0].post(PATH, {"drain": [new.id]})
+        wait_for_end(peers[0])
+    for shards in both:
+        shards.check()
+    same(sorted(map(sum, zip(*map(counts, both), strict=True))), [0, 2, 3, 3])
+    points.check()

@@ -7,8 +7,9 @@ import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 import tap
-from peers import HOST, Cluster, wait_until
+from peers import HOST, wait_until
 
 ITEMS = "/collections/items"
 UPSERT = f"{ITEMS}/points?wait=true"
@@ -52,13 +53,33 @@ def fails(answer, status, text):
     assert answer.status == status and text in answer.error, answer
 
 
-def timeout_travels(a, b, c):
+@pytest.fixture(scope="session")
+def peers(cluster):
+    peers = cluster.start(3)
+    peers[0].put(ITEMS, {"vectors": {"v": {"size": 2, "distance": "Dot"}}, "shard_number": 3})
+    peers[0].put(UPSERT, points(range(30)))
+    return peers
+
+
+def test_a_timeout_ends_the_statement_on_the_other_peer(a, c):
     with locked(c, "ACCESS EXCLUSIVE"):
         fails(a.request("POST", f"{ITEMS}/points/query?timeout=1", QUERY), 408, "Operation 'query' timed out after 1s")
         wait_for_sessions(c, WAITING, 0)
 
 
-def lock_spares_other_collections(a, b, c):
+def test_so_does_a_grpc_client_that_hangs_up(a, c):
+    scroll = b"\x0a\x05items"  # ScrollPoints with only its collection_name
+    curl = ["curl", "-s", "--noproxy", "*", "--http2-prior-knowledge", "--data-binary", "@-", "-H", "te: trailers"]
+    curl += ["-H", "content-type: application/grpc", f"http://{HOST}:{a.grpc_port}/qdrant.Points/Scroll"]
+    with locked(c, "ACCESS EXCLUSIVE"), subprocess.Popen(curl, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
+        client.stdin.write(struct.pack(">BI", 0, len(scroll)) + scroll)
+        client.stdin.close()
+        wait_for_sessions(c, WAITING, 1)
+        client.kill()
+        wait_for_sessions(c, WAITING, 0)
+
+
+def test_calls_for_a_locked_table_leave_room_for_other_collections(a, b, c):
     other = "/collections/other"
     a.put(other, {"vectors": {"v": {"size": 2, "distance": "Dot"}}, "shard_number": 3})
     for method, path, body in (("POST", "points/query", QUERY), ("PUT", "points?wait=true", points(range(30)))):
@@ -72,19 +93,7 @@ def lock_spares_other_collections(a, b, c):
     a.delete(other)
 
 
-def cancellation_travels(a, b, c):
-    scroll = b"\x0a\x05items"  # ScrollPoints with only its collection_name
-    curl = ["curl", "-s", "--noproxy", "*", "--http2-prior-knowledge", "--data-binary", "@-", "-H", "te: trailers"]
-    curl += ["-H", "content-type: application/grpc", f"http://{HOST}:{a.grpc_port}/qdrant.Points/Scroll"]
-    with locked(c, "ACCESS EXCLUSIVE"), subprocess.Popen(curl, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as client:
-        client.stdin.write(struct.pack(">BI", 0, len(scroll)) + scroll)
-        client.stdin.close()
-        wait_for_sessions(c, WAITING, 1)
-        client.kill()
-        wait_for_sessions(c, WAITING, 0)
-
-
-def peers_are_asked_first(a, b, c):
+def test_all_shards_work_at_the_same_time(a, b, c):
     with locked(a, "ACCESS EXCLUSIVE") as threads, locked(b, "ACCESS EXCLUSIVE"), locked(c, "ACCESS EXCLUSIVE"):
         found = threads.submit(a.post, f"{ITEMS}/points/query", QUERY)
         for peer in (a, b, c):
@@ -92,7 +101,7 @@ def peers_are_asked_first(a, b, c):
     tap.same(len(found.result()["points"]), 10)
 
 
-def late_updates(a, b, c):
+def test_an_update_that_began_in_time_is_applied_and_a_later_one_is_not(a, b, c):
     ids = ids_on(c)[:1]
     with locked(c, "SHARE") as threads:
         first = threads.submit(a.put, f"{UPSERT}&timeout=1", points(ids, by="first"))
@@ -103,7 +112,7 @@ def late_updates(a, b, c):
     tap.same(b.get(f"{ITEMS}/points/{ids[0]}")["payload"], {"by": "first"})
 
 
-def waiting_holds_no_lock(a, b, c):
+def test_a_peer_that_waits_for_another_can_still_add_a_column(a, b, c):
     with locked(c, "SHARE") as threads:
         update = threads.submit(a.put, UPSERT, points(range(30)))
         wait_for_sessions(c, WAITING, 1)
@@ -114,7 +123,7 @@ def waiting_holds_no_lock(a, b, c):
     change.result()
 
 
-def columns_change_under_load(*peers):
+def test_updates_and_searches_through_all_peers_survive_changes_of_columns(peers):
     done = threading.Event()
 
     def write(peer):
@@ -136,7 +145,7 @@ def columns_change_under_load(*peers):
     assert all(writer.result() for writer in writers)
 
 
-def builds_show_everywhere(a, b, c):
+def test_a_running_or_failed_build_shows_on_other_peers(a, b, c):
     def is_idle(peer):
         builds = peer.get(f"{ITEMS}/optimizations?with=queued,completed")
         return builds["completed"] and not builds["running"] and not builds["queued"]
@@ -153,14 +162,14 @@ def builds_show_everywhere(a, b, c):
     wait_until(lambda: a.get(ITEMS)["status"] == "green", "green")
 
 
-def rate_limit_is_the_coordinators(a, b, c):
+def test_only_the_peer_that_the_client_called_takes_rate_limit_tokens(a, b):
     a.patch(ITEMS, {"strict_mode_config": {"enabled": True, "read_rate_limit": 2}})
     for peer in (a, b):
         tap.same([peer.request("POST", f"{ITEMS}/points/query", QUERY).status for _ in range(3)], [200, 200, 429])
     a.patch(ITEMS, {"strict_mode_config": {"enabled": False}})
 
 
-def dead_peer(a, b, c):
+def test_only_requests_that_need_a_dead_peer_fail_and_updates_tell_their_outcome(a, b, c):
     lost = ids_on(c)
     with locked(c, "SHARE") as threads:
         update = threads.submit(a.request, "PUT", UPSERT, points(lost))
@@ -177,36 +186,10 @@ def dead_peer(a, b, c):
         a.get(path)
 
 
-def lost_shard(a, b, c):
+def test_a_shard_without_replicas_reads_as_empty_and_refuses_updates(a, b, c):
     wait_until(lambda: a.delete(f"/cluster/peer/{c.id}?force=true"), "the removal")
     left = sorted(ids_on(a) + ids_on(b))
     tap.same(a.post(f"{ITEMS}/points/count", {}), {"count": len(left)})
     fails(a.request("PUT", UPSERT, points(range(100))), 500, "has no replica")
     tap.same([point["id"] for point in a.post(f"{ITEMS}/points", {"ids": list(range(100))})], left)
     a.put(UPSERT, points(left))
-
-
-def main():
-    with Cluster() as cluster:
-        peers = cluster.start(3)
-        peers[0].put(ITEMS, {"vectors": {"v": {"size": 2, "distance": "Dot"}}, "shard_number": 3})
-        peers[0].put(UPSERT, points(range(30)))
-        for name, function in (
-            ("a timeout ends the statement on the other peer", timeout_travels),
-            ("so does a gRPC client that hangs up", cancellation_travels),
-            ("calls for a locked table leave room for other collections", lock_spares_other_collections),
-            ("all shards work at the same time", peers_are_asked_first),
-            ("an update that began in time is applied, and a later one is not", late_updates),
-            ("a peer that waits for another can still add a column", waiting_holds_no_lock),
-            ("updates and searches through all peers survive changes of columns", columns_change_under_load),
-            ("a running or failed build shows on other peers", builds_show_everywhere),
-            ("only the peer that the client called takes rate limit tokens", rate_limit_is_the_coordinators),
-            ("only requests that need a dead peer fail, and updates tell their outcome", dead_peer),
-            ("a shard without replicas reads as empty and refuses updates", lost_shard),
-        ):
-            cluster.case(name, function, *peers)
-    tap.finish()
-
-
-if __name__ == "__main__":
-    main()

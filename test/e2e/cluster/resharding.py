@@ -8,15 +8,20 @@ import re
 from concurrent.futures import ThreadPoolExecutor
 
 import gate
+import pytest
 from api import metrics, refused, with_schema_check
 from grpc_call import grpc_call
-from moving import LONG, Points, Shards, meanwhile, play, remove_by_force, route
+from moving import LONG, Points, Shards, meanwhile, remove_by_force, route
 from peers import Peer, wait_until
 from replicas import frozen
 from tap import same
 
 STEPS = ("finish_migrating_points", "commit_read_hash_ring", "commit_write_hash_ring", "finish_resharding")
 DIRECTIONS, ENDS = ("up", "down"), ("target", "source")
+SETTINGS = {"cluster.resharding_enabled": True}
+SETTINGS_OF_FIRST = {"cluster.drive_resharding": True}
+pytest_plugins = ["moving_fixtures"]
+both_ways = pytest.mark.parametrize("direction", DIRECTIONS)
 
 
 class Resharding:
@@ -78,7 +83,8 @@ class Resharding:
 # ---- stages ----
 
 
-def every_stage(direction, peers):
+@both_ways
+def test_counts_scrolls_and_searches_are_right_at_every_stage(direction, peers):
     change = Resharding(peers, direction, replicas=2)
     with change.points.load():
         change.start()
@@ -92,7 +98,7 @@ def every_stage(direction, peers):
     change.check(change.after)
 
 
-def order_of_stages(peers):
+def test_steps_out_of_turn_are_refused_and_so_is_an_abort_after_the_switch(peers):
     change = Resharding(peers, "up")
     shards = change.shards
     for step in (*STEPS, "abort_resharding"):
@@ -116,7 +122,8 @@ def order_of_stages(peers):
     change.check(3)
 
 
-def what_is_shown(direction, peers):
+@both_ways
+def test_rest_grpc_and_metrics_show_the_resharding_and_its_relays(direction, peers):
     change = Resharding(peers, direction)
     shards = change.shards
     home = peers[2] if direction == "up" else shards.roles(2)[0]
@@ -135,7 +142,7 @@ def what_is_shown(direction, peers):
     same(metrics(peers[-1])['collection_resharding{id="c"}'], 0)
 
 
-def migration(peers):
+def test_migration_copies_the_points_of_the_new_ring_and_its_end_waits_for_that(peers):
     """An outside driver also asks for each transfer."""
     change = Resharding(peers, "up")
     shards = change.shards
@@ -148,7 +155,8 @@ def migration(peers):
     assert shards.rows(2)
 
 
-def forwarding(direction, peers):
+@both_ways
+def test_updates_are_forwarded_to_the_targets(direction, peers):
     change = Resharding(peers, direction)
     shards = change.shards
     change.start()
@@ -165,7 +173,7 @@ def forwarding(direction, peers):
     same({i for target in change.targets for i in shards.rows(target, 2)}, moving)
 
 
-def cleanup(peers):
+def test_cleanup_deletes_moved_points_once_the_write_ring_is_committed(peers):
     change = Resharding(peers, "up", replicas=2)
     shards, total = change.shards, len(change.points.wanted)
 
@@ -185,7 +193,7 @@ def cleanup(peers):
     change.check(3)
 
 
-def slow_drain(peers):
+def test_a_switch_whose_drain_is_too_slow_lets_updates_go_on(peers):
     change = Resharding(peers, "up")
     change.start()
     change.take(STEPS[:1])
@@ -197,7 +205,7 @@ def slow_drain(peers):
     change.check(3)
 
 
-def mistakes(peers):
+def test_impossible_reshardings_are_refused(peers):
     auto, keyed = Shards(peers), Shards(peers, "keyed", sharding_method="custom")
     keyed.create_key("x")
     for shards, fields in (
@@ -214,7 +222,8 @@ def mistakes(peers):
 # ---- aborts ----
 
 
-def abort_while_starting(direction, peers):
+@both_ways
+def test_an_abort_before_all_peers_know_of_it(direction, peers):
     """The first stage waits two seconds for a frozen peer."""
     change = Resharding(peers, direction, replicas=3)
     leader = peers[0].get("/cluster")["raft_info"]["leader"]
@@ -229,35 +238,8 @@ def abort_while_starting(direction, peers):
     change.check(change.before)
 
 
-def abort_during_copy(direction, peers):
-    change = Resharding(peers, direction, replicas=2)
-    with change.points.load(), change.held_copy():
-        change.abort()
-    change.check(change.before)
-
-
-def abort_after_copy(steps, direction, peers):
-    change = Resharding(peers, direction, replicas=2)
-    with change.points.load():
-        change.start()
-        wait_until(lambda: change.stage() == "copying" and not change.shards.transfers(), "the end of the copies")
-        change.take(steps)
-        change.abort()
-    change.check(change.before)
-
-
-def abort_during_drain(direction, peers):
-    change = Resharding(peers, direction, replicas=2)
-    change.start()
-    change.take(STEPS[:1])
-    with change.points.load(), change.held_change(), meanwhile(change.shards.ask, STEPS[1]) as commit:
-        wait_until(lambda: change.stage() == "draining" or commit.done(), "the drain")
-        change.abort()
-    assert commit.result().status in (400, 503), commit.result()
-    change.check(change.before)
-
-
-def abort_at_once(direction, peers):
+@both_ways
+def test_an_abort_right_after_the_start_and_a_second_attempt(direction, peers):
     """Then it is done again, which must not meet the rows of the first attempt."""
     change = Resharding(peers, direction)
     with change.points.load():
@@ -270,21 +252,53 @@ def abort_at_once(direction, peers):
     change.check(change.after)
 
 
-def abort_by_transfer(peers):
+@both_ways
+def test_an_abort_during_the_copy(direction, peers):
+    change = Resharding(peers, direction, replicas=2)
+    with change.points.load(), change.held_copy():
+        change.abort()
+    change.check(change.before)
+
+
+@both_ways
+@pytest.mark.parametrize("steps", [(), STEPS[:1]], ids=["at once", "after finish_migrating_points"])
+def test_an_abort_after_the_copy(steps, direction, peers):
+    change = Resharding(peers, direction, replicas=2)
+    with change.points.load():
+        change.start()
+        wait_until(lambda: change.stage() == "copying" and not change.shards.transfers(), "the end of the copies")
+        change.take(steps)
+        change.abort()
+    change.check(change.before)
+
+
+@both_ways
+def test_an_abort_during_the_drain(direction, peers):
+    change = Resharding(peers, direction, replicas=2)
+    change.start()
+    change.take(STEPS[:1])
+    with change.points.load(), change.held_change(), meanwhile(change.shards.ask, STEPS[1]) as commit:
+        wait_until(lambda: change.stage() == "draining" or commit.done(), "the drain")
+        change.abort()
+    assert commit.result().status in (400, 503), commit.result()
+    change.check(change.before)
+
+
+def test_abort_transfer_of_a_relay_aborts_it(peers):
     change = Resharding(peers, "up")
     with change.held_copy(peer_id=peers[2].id):
         change.abort("abort_transfer", **route(change.shards.roles()[0], peers[2], to_shard_id=2))
     change.check(2)
 
 
-def abort_by_drop(peers):
+def test_dropping_the_new_shards_last_replica_aborts_it(peers):
     change = Resharding(peers, "up")
     with change.held_copy(peer_id=peers[2].id):
         change.abort("drop_replica", shard_id=2, peer_id=peers[2].id)
     change.check(2)
 
 
-def abort_by_deleting_key(peers):
+def test_deleting_its_key_aborts_it(peers):
     shards = Shards(peers, sharding_method="custom")
     for key in ("x", "y"):
         shards.create_key(key)
@@ -295,7 +309,7 @@ def abort_by_deleting_key(peers):
     same(shards.view()["shard_count"], 1)
 
 
-def abort_by_deleting_collection(peers):
+def test_deleting_its_collection_aborts_it(peers):
     change = Resharding(peers, "up")
     change.start()
     change.shards.drop()
@@ -304,18 +318,11 @@ def abort_by_deleting_collection(peers):
     Resharding(peers, "up").check(2)
 
 
-def abort_by_removal(peers):
-    change = Resharding(peers, "up", replicas=2)
-    with change.points.load(peers[:2]), change.held_copy(peer_id=peers[2].id):
-        remove_by_force(peers, peers[2], change.shards)
-        change.shards.wait_until_still()
-    change.check(2)
-
-
 # ---- driven by the cluster ----
 
 
-def driven(direction, peers):
+@both_ways
+def test_the_cluster_drives_it_by_itself(direction, peers):
     change = Resharding(peers, direction, replicas=2)
     with change.points.load(style="fast"):
         change.start(peers[0])
@@ -324,7 +331,7 @@ def driven(direction, peers):
     same([len(change.shards.states(shard)) for shard in range(change.after)], [2] * change.after)
 
 
-def driven_with_key(peers):
+def test_the_cluster_drives_a_key_up_down_and_up_again(peers):
     shards = Shards(peers, sharding_method="custom")
     for key in ("x", 7):
         shards.create_key(key)
@@ -338,7 +345,8 @@ def driven_with_key(peers):
     same(peers[0].get(shards.path)["config"]["params"]["shard_number"], 1)
 
 
-def leader_is_killed(end, direction, peers):
+@pytest.mark.parametrize(("end", "direction"), list((itertools.product if LONG else zip)(ENDS, DIRECTIONS)))
+def test_the_leader_of_a_relay_is_killed_midway(end, direction, peers):
     """The copy has several pieces, and stops in the last."""
     change = Resharding(peers, direction, replicas=2, count=300)
     with contextlib.ExitStack() as clients:
@@ -353,7 +361,7 @@ def leader_is_killed(end, direction, peers):
     change.check(change.after)
 
 
-def idle_leader_stays_away(peers):
+def test_the_cluster_drives_it_to_its_end_without_the_new_shards_first_leader(peers):
     """No client asks for a takeover in the new shard."""
     change = Resharding(peers, "up", replicas=2)
     with change.held_copy(peers[0]):
@@ -364,40 +372,9 @@ def idle_leader_stays_away(peers):
     change.check(3)
 
 
-def both_ways(name, scene, *arguments):
-    return {f"{direction}: {name}": functools.partial(scene, *arguments, direction) for direction in DIRECTIONS}
-
-
-SCENES = {
-    **both_ways("counts, scrolls and searches are right at every stage", every_stage),
-    "steps out of turn are refused, and so is an abort after the switch": order_of_stages,
-    **both_ways("REST, gRPC and metrics show the resharding and its relays", what_is_shown),
-    "migration copies the points of the new ring, and its end waits for that": migration,
-    **both_ways("updates are forwarded to the targets", forwarding),
-    "cleanup deletes moved points, once the write ring is committed": cleanup,
-    "a switch whose drain is too slow lets updates go on": slow_drain,
-    "impossible reshardings are refused": mistakes,
-    **both_ways("an abort before all peers know of it", abort_while_starting),
-    **both_ways("an abort right after the start, and a second attempt", abort_at_once),
-    **both_ways("an abort during the copy", abort_during_copy),
-    **both_ways("an abort after the copy", abort_after_copy, ()),
-    **both_ways("an abort after finish_migrating_points", abort_after_copy, STEPS[:1]),
-    **both_ways("an abort during the drain", abort_during_drain),
-    "abort_transfer of a relay aborts it": abort_by_transfer,
-    "dropping the new shard's last replica aborts it": abort_by_drop,
-    "deleting its key aborts it": abort_by_deleting_key,
-    "deleting its collection aborts it": abort_by_deleting_collection,
-    **both_ways("the cluster drives it by itself", driven),
-    "the cluster drives a key up, down and up again": driven_with_key,
-    **{
-        f"{direction}: the leader of a relay's {end} is killed midway": functools.partial(
-            leader_is_killed, end, direction
-        )
-        for end, direction in (itertools.product(ENDS, DIRECTIONS) if LONG else zip(ENDS, DIRECTIONS, strict=True))
-    },
-    "the cluster drives it to its end without the new shard's first leader": idle_leader_stays_away,
-    "removing the new shard's peer by force aborts it": abort_by_removal,
-}
-
-if __name__ == "__main__":
-    play(SCENES, {"cluster.resharding_enabled": True}, {"cluster.drive_resharding": True})
+def test_removing_the_new_shards_peer_by_force_aborts_it(peers):
+    change = Resharding(peers, "up", replicas=2)
+    with change.points.load(peers[:2]), change.held_copy(peer_id=peers[2].id):
+        remove_by_force(peers, peers[2], change.shards)
+        change.shards.wait_until_still()
+    change.check(2)

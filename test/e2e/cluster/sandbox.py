@@ -14,7 +14,7 @@ import sys
 
 from peers import Cluster, wait_until
 
-INSIDE = "--inside-sandbox"
+INSIDE = "VECEXT_INSIDE_SANDBOX"
 UNSHARE = ["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--ipc", "--pid", "--mount-proc", "--kill-child"]
 SUBNET = "192.0.2"  # reserved for documentation
 DISK_BYTES = 1 << 30
@@ -37,7 +37,7 @@ def _obstacle(function, *arguments):
 
 def enter():
     """Returns None inside the sandbox, or the reason why there can be none."""
-    if sys.argv[-1] == INSIDE and os.getppid() == 1:
+    if INSIDE in os.environ and os.getppid() == 1:
         _run("ip", "link", "set", "lo", "up")
         _run("mount", "-t", "tmpfs", "sandbox", "/dev/shm")
         return None
@@ -47,7 +47,9 @@ def enter():
     if obstacle := _obstacle(_run, *UNSHARE, "sh", "-c", "ip link set lo up && mount -t tmpfs sandbox /dev/shm"):
         return obstacle
     # The shell is process 1 and reaps orphans. PostgreSQL would not start beside its own zombie.
-    sys.exit(subprocess.call([*UNSHARE, "bash", "-c", '"$@"; exit', "init", sys.executable, *sys.argv, INSIDE]))
+    command = [*UNSHARE, "bash", "-c", '"$@"; exit', "init", sys.executable, *sys.orig_argv[1:]]
+    sys.stdout.flush()
+    os._exit(subprocess.call(command, env=os.environ | {INSIDE: "yes"}))  # pytest would catch sys.exit()
 
 
 class SandboxCluster(Cluster):

@@ -4,9 +4,10 @@ import contextlib
 import functools
 
 import gate
+import pytest
 from api import NOT_FOUND, refused
 from grpc_call import grpc_call
-from moving import Points, Shards, contents, play, remove_by_force, route, same_points
+from moving import Points, Shards, contents, remove_by_force, route, same_points
 from peers import wait_until
 from tap import same
 
@@ -14,6 +15,7 @@ INVALID_ARGUMENT = 3
 ACME = {"target": "acme", "fallback": "shared"}
 OF_ACME = {"must": [{"key": "tenant", "match": {"value": "acme"}}]}
 PROMOTION = {"from_shard_key": "shared", "to_shard_key": "acme", "filter": OF_ACME}
+pytest_plugins = ["moving_fixtures"]
 
 
 def custom(peers, **config):
@@ -42,7 +44,7 @@ def owners(shards, key=None):
 # ---- keys ----
 
 
-def no_shards(peers):
+def test_a_collection_without_shards_has_a_schema_and_answers_reads(peers):
     shards = custom(peers)
     peers[0].put(f"{shards.path}/index?wait=true", {"field_name": "g", "field_schema": "integer"})
     for peer in peers:
@@ -57,7 +59,7 @@ def no_shards(peers):
     wait_until(lambda: peers[2].get(shards.path)["payload_schema"]["g"]["points"] == 5, "the index on the new shard")
 
 
-def placement(peers):
+def test_a_keys_shards_follow_its_placement_or_the_collections_defaults(peers):
     a, b, c = peers
     shards = custom(peers, shard_number=2, replication_factor=2)
     same(shards.create_key("defaults"), [1, 2])
@@ -74,7 +76,7 @@ def placement(peers):
     shards.check(points)
 
 
-def types_are_kept(peers):
+def test_strings_and_numbers_stay_different_keys_also_after_a_restart(peers):
     shards, all_keys = custom(peers), ["1", "a 'b\"/ü", 1, 2**64 - 1]
     for i, key in enumerate(all_keys):
         shards.create_key(key)
@@ -86,7 +88,7 @@ def types_are_kept(peers):
     same([owners(shards, key) for key in ("1", 1)], [{0: "1"}, {2: 1}])
 
 
-def selectors(peers):
+def test_reads_select_one_key_several_or_a_fallback_and_results_name_the_key(peers):
     shards = custom(peers, shard_number=2)
     for key, ids in (("x", range(6)), ("y", range(10, 14)), (7, range(20, 22))):
         shards.create_key(key)
@@ -108,7 +110,7 @@ def selectors(peers):
     same([[(hit["id"], hit["shard_key"]) for hit in hits] for hits in found], [[(13, "y")]] * 4)
 
 
-def updates_stay_in_their_key(peers):
+def test_updates_change_only_the_keys_that_they_name(peers):
     """Both keys have the same ids."""
     shards = custom(peers, replication_factor=2)
     shards.create_key("x")
@@ -121,7 +123,7 @@ def updates_stay_in_their_key(peers):
     same(owners(shards), {})
 
 
-def deletion(peers):
+def test_a_deleted_keys_tables_go_and_its_shard_ids_are_not_reused(peers):
     shards = custom(peers, shard_number=2, replication_factor=2)
     for key, ids in (("x", range(6)), ("y", range(10, 16)), ("z", range(20, 26))):
         shards.create_key(key)
@@ -134,7 +136,7 @@ def deletion(peers):
     shards.check()
 
 
-def views_outlive_last_key(peers):
+def test_a_users_view_outlives_the_collections_last_key(peers):
     shards = custom(peers, replication_factor=3)
     shards.create_key("x")
     peers[0].psql("CREATE VIEW mine AS SELECT id FROM qdrant.c")
@@ -145,7 +147,7 @@ def views_outlive_last_key(peers):
     same(peers[0].psql("SELECT count(*) FROM mine; DROP VIEW mine"), "3")
 
 
-def reads_while_keys_change(peers):
+def test_reads_without_a_key_go_on_while_keys_are_created_and_deleted(peers):
     shards = custom(peers, replication_factor=2)
     shards.create_key("x")
     points = Points(shards, "x")
@@ -157,7 +159,7 @@ def reads_while_keys_change(peers):
     shards.check(points)
 
 
-def initial_state(peers):
+def test_a_key_whose_initial_state_is_partial_is_skipped_and_its_fallback_serves(peers):
     shards = custom(peers, replication_factor=2)
     shards.create_key("shared", initial_state="Active")
     same(list(shards.states(*shards.create_key("acme", initial_state="Partial")).values()), ["Partial"])
@@ -171,7 +173,7 @@ def initial_state(peers):
         same((count(shards, selector).status, upsert(shards, selector, [2]).status), (status, status), selector)
 
 
-def mistakes(peers):
+def test_mistaken_keys_are_refused_in_qdrants_words(peers):
     shards, auto = custom(peers), Shards(peers, "auto")
     shards.create_key("x")
     for collection, request, text in (
@@ -188,7 +190,7 @@ def mistakes(peers):
     same((keys(shards, peers[1]), peers[1].get(f"{auto.path}/shards").get("shard_keys")), (["x"], None))
 
 
-def over_grpc(peers):
+def test_grpc_creates_promotes_lists_and_deletes_keys(peers):
     a, b, c = peers
     shards, done = custom(peers), (0, "result: true")
 
@@ -216,7 +218,7 @@ def over_grpc(peers):
     same((call(a, "ListShardKeys"), grpc_call(a, "ListShardKeys", 'collection_name: "none"')[0]), ((0, ""), NOT_FOUND))
 
 
-def transfer(peers):
+def test_a_keys_shard_moves_to_another_peer(peers):
     shards = custom(peers)
     shards.create_key("x", placement=[peers[0].id])
     points = Points(shards, "x")
@@ -260,7 +262,8 @@ class Tenants:
         same_points(rows, self.acme.wanted, "the tenant's shards")
 
 
-def promotion(shared_shards, own_shards, peers):
+@pytest.mark.parametrize(("shared_shards", "own_shards"), [(1, 1), (2, 3)], ids=["one shard", "two shards to three"])
+def test_a_tenant_is_promoted_while_its_clients_use_the_fallback(shared_shards, own_shards, peers):
     tenants = Tenants(peers, shared_shards, own_shards)
     shards = tenants.shards
     with tenants.acme.load(), tenants.other.load():
@@ -277,7 +280,7 @@ def promotion(shared_shards, own_shards, peers):
     assert left["count"] > 100, f"the fallback has lost its copies: {left}"
 
 
-def points_change_their_tenant(peers):
+def test_a_promotion_follows_points_that_enter_and_leave_its_filter(peers):
     tenants = Tenants(peers)
     shards, payload = tenants.shards, f"{tenants.shards.path}/points/payload?wait=true"
     with tenants.held():
@@ -290,7 +293,7 @@ def points_change_their_tenant(peers):
     same_points(shards.rows(*tenants.own), wanted)
 
 
-def abort_promotion(peers):
+def test_an_aborted_promotion_empties_its_target_and_can_be_repeated(peers):
     tenants = Tenants(peers)
     shards = tenants.shards
     with tenants.acme.load():
@@ -308,7 +311,7 @@ def abort_promotion(peers):
     refused(shards.ask("replicate_points", **PROMOTION), 400, "Partial")
 
 
-def merge(peers):
+def test_points_are_copied_into_an_active_key_which_keeps_its_own(peers):
     shards = custom(peers)
     shards.create_key("shared", shards_number=2)
     own = shards.create_key("acme", shards_number=2, replication_factor=1, placement=[peers[2].id])
@@ -324,35 +327,10 @@ def merge(peers):
     strangers.check()
 
 
-def target_is_removed(peers):
+def test_a_promotion_is_aborted_when_its_target_is_removed_by_force(peers):
     tenants = Tenants(peers)
     with tenants.acme.load(peers[:2]), tenants.held():
         remove_by_force(peers, tenants.home, tenants.shards)
         tenants.shards.wait_until_still()
     same(set(owners(tenants.shards, ACME).values()), {"shared"})
     tenants.acme.check()
-
-
-SCENES = {
-    "a collection without shards has a schema and answers reads": no_shards,
-    "a key's shards follow its placement, or the collection's defaults": placement,
-    "strings and numbers stay different keys, also after a restart": types_are_kept,
-    "reads select one key, several or a fallback, and results name the key": selectors,
-    "updates change only the keys that they name": updates_stay_in_their_key,
-    "a deleted key's tables go, and its shard ids are not reused": deletion,
-    "a user's view outlives the collection's last key": views_outlive_last_key,
-    "reads without a key go on while keys are created and deleted": reads_while_keys_change,
-    "a key whose initial state is Partial is skipped, and its fallback serves": initial_state,
-    "mistaken keys are refused in Qdrant's words": mistakes,
-    "gRPC creates, promotes, lists and deletes keys": over_grpc,
-    "a key's shard moves to another peer": transfer,
-    "a tenant is promoted while its clients use the fallback": functools.partial(promotion, 1, 1),
-    "a tenant is promoted from two shards to three": functools.partial(promotion, 2, 3),
-    "a promotion follows points that enter and leave its filter": points_change_their_tenant,
-    "an aborted promotion empties its target, and can be repeated": abort_promotion,
-    "points are copied into an active key, which keeps its own": merge,
-    "a promotion is aborted when its target is removed by force": target_is_removed,
-}
-
-if __name__ == "__main__":
-    play(SCENES)

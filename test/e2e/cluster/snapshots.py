@@ -2,23 +2,24 @@
 # The suite snapshots tests the format and single nodes.
 
 import json
-import os
 import random
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pytest
+
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "snapshots"))
 
 import samples
-import tap
-from peers import Cluster, open_transaction, wait_until
+from peers import open_transaction, wait_until
 from samples import all_points, same_points
 from tap import same
 from transfers import file_in, pack, refused, require_no_leftovers, restore, snapshot_of, unpack, upload
 
 SMALL = {"vectors": {"size": 2, "distance": "Euclid"}, "shard_number": 1}
 IDS = range(60)
+SETTINGS = {"cluster.resharding_enabled": True}
 
 
 def create(peer, name, mark=None, **config):
@@ -82,7 +83,37 @@ def described(peer, name):
     return info["config"], {path: index.get("params") for path, index in info["payload_schema"].items()}
 
 
-def the_snapshots_of_all_peers_give_the_whole_collection(peers, other):
+@pytest.fixture(scope="session")
+def other(cluster):
+    """A single node, until the first case makes it a cluster of its own."""
+    return cluster.single(name="apart").launch()
+
+
+@pytest.fixture(scope="session")
+def peers(cluster, other):
+    peers = cluster.start(3)
+    other.wait_ready()
+    return peers
+
+
+def test_a_single_node_refuses_keys_and_passes_on_its_ring(peers, other):
+    a = peers[0]
+    create(a, "keyed", sharding_method="custom")
+    a.put("/collections/keyed/shards", {"shard_key": "x"})
+    refused(upload(other, "keyed", snapshot_of(a, "keyed")), 400, 'shard keys, such as "x", and a single node cannot')
+
+    create(other, "old", shard_number=2)
+    other.psql("UPDATE qdrant_storage.collections SET ring = 1 WHERE name = 'old'")
+    other.stop().clustered = True
+    write(other.start(), "old", "saved")
+    data = snapshot_of(other, "old")
+    restore(a, "old", data)
+    same(len(peers[1].post("/collections/old/points", {"ids": list(IDS)})), len(IDS), "points found by id")
+    create(a, "young", shard_number=2)
+    refused(upload(a, "young", data), 400, "as vecext 0.1.0 did")
+
+
+def test_the_snapshots_of_all_peers_give_the_whole_collection(peers, other):
     a = peers[0]
     samples.fill(a, "whole", random.Random(1), shard_number=3, replication_factor=2)
     a.put("/collections/whole/index?wait=true", {"field_name": "group", "field_schema": "integer"})
@@ -100,7 +131,7 @@ def the_snapshots_of_all_peers_give_the_whole_collection(peers, other):
         require_no_leftovers(peer)
 
 
-def the_priority_decides_whose_points_count(peers, _):
+def test_the_priority_decides_whose_points_count(peers):
     create(peers[0], "p", "saved", replication_factor=2)
     (first, second), (third,) = holders(peers, "p")
     data = snapshot_of(first, "p")
@@ -125,7 +156,7 @@ def the_priority_decides_whose_points_count(peers, _):
     require_marks(peers, "new", marked("saved"))
 
 
-def one_shard_is_restored_on_a_peer_that_lacks_it(peers, _):
+def test_one_shard_is_restored_on_a_peer_that_lacks_it(peers):
     create(peers[0], "s", "saved", shard_number=2)
     (owner,), (stranger, _) = holders(peers, "s", 1)
     data = snapshot_of(owner, "s", 1)
@@ -141,7 +172,7 @@ def one_shard_is_restored_on_a_peer_that_lacks_it(peers, _):
     same(list(marks(owner, "s").values()).count("saved"), count, "points restored to the only replica")
 
 
-def what_does_not_fit_changes_nothing(peers, _):
+def test_what_does_not_fit_changes_nothing(peers):
     a = peers[0]
     create(a, "source", "saved", shard_number=2, replication_factor=3)
     a.put("/collections/source/index?wait=true", {"field_name": "mark", "field_schema": "keyword"})
@@ -167,7 +198,7 @@ def keys_of(peer, name):
     return {(one["shard_id"], one["shard_key"], one["state"]) for one in replicas(peer, name)}
 
 
-def shard_keys_come_back(peers, other):
+def test_shard_keys_come_back(peers, other):
     a = peers[0]
     create(a, "k", sharding_method="custom")
     for key in (
@@ -205,7 +236,7 @@ def shard_keys_come_back(peers, other):
     refused(upload(other, "k", snapshot_of(other, "k", 3), shard=2), 400, "belongs to shard 3")
 
 
-def shard_keys_must_fit(peers, other):
+def test_shard_keys_must_fit(peers, other):
     create(other, "t", sharding_method="custom")
     other.put("/collections/t/shards", {"shard_key": "x"})
     write(other, "t", "saved", shard_key="x")
@@ -226,24 +257,7 @@ def shard_keys_must_fit(peers, other):
     same(marks(peers[1], "t", shard_key="x"), marked("saved"))
 
 
-def a_single_node_refuses_keys_and_passes_on_its_ring(peers, node):
-    a = peers[0]
-    create(a, "keyed", sharding_method="custom")
-    a.put("/collections/keyed/shards", {"shard_key": "x"})
-    refused(upload(node, "keyed", snapshot_of(a, "keyed")), 400, 'shard keys, such as "x", and a single node cannot')
-
-    create(node, "old", shard_number=2)
-    node.psql("UPDATE qdrant_storage.collections SET ring = 1 WHERE name = 'old'")
-    node.stop().clustered = True
-    write(node.start(), "old", "saved")
-    data = snapshot_of(node, "old")
-    restore(a, "old", data)
-    same(len(peers[1].post("/collections/old/points", {"ids": list(IDS)})), len(IDS), "points found by id")
-    create(a, "young", shard_number=2)
-    refused(upload(a, "young", data), 400, "as vecext 0.1.0 did")
-
-
-def a_resharding_excludes_snapshots(peers, _):
+def test_a_resharding_excludes_snapshots(peers):
     a = peers[0]
     create(a, "r", "saved", replication_factor=3)
     data = snapshot_of(a, "r")
@@ -261,7 +275,7 @@ def a_resharding_excludes_snapshots(peers, _):
     restore(a, "r", data)
 
 
-def a_replica_that_arrives_is_left_out(peers, _):
+def test_a_replica_that_arrives_is_left_out(peers):
     create(peers[0], "m", "saved")
     (source,), (target, _) = holders(peers, "m")
     move = {"shard_id": 0, "from_peer_id": source.id, "to_peer_id": target.id, "method": "snapshot"}
@@ -273,7 +287,7 @@ def a_replica_that_arrives_is_left_out(peers, _):
     settle(peers, "m", 1)
 
 
-def a_crash_leaves_the_old_points_or_the_new(peers, _):
+def test_a_crash_leaves_the_old_points_or_the_new(peers):
     create(peers[0], "crash", "saved", replication_factor=2)
     (victim, follower), _ = holders(peers, "crash")
     data = snapshot_of(victim, "crash")
@@ -297,7 +311,7 @@ def a_crash_leaves_the_old_points_or_the_new(peers, _):
     require_marks(peers, "crash", marked("saved"))
 
 
-def a_shard_that_lost_its_only_peer_is_restored(peers, _):
+def test_a_shard_that_lost_its_only_peer_is_restored(peers):
     *staying, lost = peers
     create(lost, "lost", "saved", shard_number=3)
     data = snapshot_of(lost, "lost")
@@ -307,30 +321,3 @@ def a_shard_that_lost_its_only_peer_is_restored(peers, _):
     restore(staying[0], "lost", data, query="?priority=replica")
     write(staying[1], "lost", "after", range(60, 90))
     require_marks(staying, "lost", marked("saved") | marked("after", range(60, 90)))
-
-
-with Cluster({"cluster.resharding_enabled": True}) as cluster:
-    apart = cluster.single(name="apart").launch()  # the first case makes it a cluster of its own
-    three = cluster.start(3)
-    apart.wait_ready()
-    cluster.case(
-        "a single node refuses keys and passes on its ring",
-        a_single_node_refuses_keys_and_passes_on_its_ring,
-        three,
-        apart,
-    )
-    for function in (
-        the_snapshots_of_all_peers_give_the_whole_collection,
-        the_priority_decides_whose_points_count,
-        one_shard_is_restored_on_a_peer_that_lacks_it,
-        what_does_not_fit_changes_nothing,
-        shard_keys_come_back,
-        shard_keys_must_fit,
-        a_resharding_excludes_snapshots,
-        a_replica_that_arrives_is_left_out,
-        a_crash_leaves_the_old_points_or_the_new,
-        a_shard_that_lost_its_only_peer_is_restored,
-    ):
-        if os.environ.get("SCENES", "") in function.__name__:
-            cluster.case(function.__name__.replace("_", " "), function, three, apart)
-tap.finish()

@@ -9,8 +9,9 @@ import shutil
 import signal
 import threading
 
+import pytest
 import tap
-from peers import Cluster, open_transaction, wait_for_agreement, wait_until
+from peers import open_transaction, wait_for_agreement, wait_until
 
 DOT = {"size": 2, "distance": "Dot"}
 ROUNDS = int(os.environ.get("VECEXT_TEST_SCALE", "1"))
@@ -53,7 +54,13 @@ def wait_for_equal_catalogs(peers):
     wait_until(lambda: len({peer.psql(SCHEMA) for peer in peers}) == 1, "equal catalogs")
 
 
-def single_node_becomes_first_peer(a, b, c):
+@pytest.fixture(scope="session")
+def peers(cluster):
+    first = cluster.single()
+    return first, cluster.peer(bootstrap=first), cluster.peer(bootstrap=first)
+
+
+def test_single_node_becomes_first_peer(a, b, c):
     create(a.start(), "old")
     a.patch("/collections/old", {"params": {"replication_factor": 2}})
     a.put("/collections/old/index?wait=true", index("n"))
@@ -75,7 +82,7 @@ def single_node_becomes_first_peer(a, b, c):
     tap.same(c.get("/quotas")["config"]["max_disk_usage_percent"], 99, "quota")
 
 
-def psql_shows_the_cluster(*peers):
+def test_psql_shows_the_cluster(peers):
     create(peers[0], "it's")
     for peer in peers:
         listed = peer.psql("SELECT peer_id, uri, state, is_local FROM qdrant_cluster.peers").splitlines()
@@ -89,7 +96,7 @@ def psql_shows_the_cluster(*peers):
         tap.same(peer.psql(f"SELECT sum(active_replicas) FROM qdrant_cluster.shards {of_it}"), "3", "shards")
 
 
-def no_view_passes_a_part_off_as_the_whole(a, b, c):
+def test_no_view_passes_a_part_off_as_the_whole(a, b, c):
     for peer in (a, b, c):
         tap.same(peer.psql('SELECT count(*), count(DISTINCT id) FROM qdrant."it\'s"'), "60|60")
     ids = [int(i) for peer in (a, b, c) for i in peer.psql('SELECT id FROM qdrant_local."it\'s"').split()]
@@ -98,7 +105,7 @@ def no_view_passes_a_part_off_as_the_whole(a, b, c):
     tap.same([peer.psql("SELECT count(v) FROM qdrant_local.old") for peer in (a, b)], ["90", "0"], "parts")
 
 
-def refused_changes_leave_nothing(a, b, c):
+def test_refused_changes_leave_nothing(a, b, c):
     b.psql("CREATE TABLE qdrant.taken ()")
     assert "already exists" in c.request("PUT", "/collections/taken", {"vectors": DOT}).error
     a.psql("ALTER TABLE qdrant_storage.c1_s0 ADD v2 integer")
@@ -117,7 +124,7 @@ def refused_changes_leave_nothing(a, b, c):
         tap.same(list(peer.get("/collections/old")["config"]["params"]["vectors"]), ["v"], "vectors")
 
 
-def a_lock_delays_no_other_collection(a, b, c):
+def test_a_lock_delays_no_other_collection(a, b, c):
     create(a, "locked")
     with open_transaction(b, "TABLE qdrant_local.locked"):
         answer = a.put("/collections/locked/vectors/w?wait=true&timeout=3", {"dense": DOT})
@@ -136,7 +143,7 @@ def a_lock_delays_no_other_collection(a, b, c):
     tap.same([count(b, "old"), count(b, "live")], [90, 0], "points")
 
 
-def an_index_build_delays_no_change(a, b, c):
+def test_an_index_build_delays_no_change(a, b, c):
     create(a, "built")
     a.put("/collections/built/points", {"points": [{"id": 100 + i, "vector": {}} for i in range(4000)]})
     with open_transaction(b, "SELECT"):  # CREATE INDEX CONCURRENTLY waits for its snapshot
@@ -153,7 +160,7 @@ def an_index_build_delays_no_change(a, b, c):
     tap.same(b.psql(f"{built} WHERE name = 'built'"), "4|1|t", "indexes")
 
 
-def an_absent_peer_catches_up(a, b, c):
+def test_an_absent_peer_catches_up(a, b, c):
     c.kill()
     a.delete("/collections/free")
     a.put("/collections/free", {"vectors": {"v": DOT}})
@@ -207,7 +214,7 @@ def kill_all(peers):
         peer.wait_ready()
 
 
-def nothing_is_lost_by_kills(*peers):
+def test_nothing_is_lost_by_kills(peers):
     def batch(number):
         return range(100 + 5 * number, 105 + 5 * number)
 
@@ -245,7 +252,7 @@ def nothing_is_lost_by_kills(*peers):
         tap.same([n for n in creator.acknowledged if not exists(peer, f"new{n}")], [], "lost collections")
 
 
-def a_catalog_of_format_4_is_upgraded(a, b, c):
+def test_a_catalog_of_format_4_is_upgraded(a, b, c):
     a.put("/collections/older", {"vectors": DOT, "shard_number": 3})
     a.put("/collections/older/points?wait=true", {"points": [{"id": i, "vector": [i, 1]} for i in range(100)]})
     c.psql("""SET search_path = qdrant_storage; UPDATE format SET version = 4; ALTER TABLE collections DROP sharding;
@@ -260,7 +267,7 @@ def a_catalog_of_format_4_is_upgraded(a, b, c):
     tap.same(len(c.post("/collections/older/points/scroll", {"limit": 1000})["points"]), 100)
 
 
-def a_part_does_not_start_as_the_whole(a, b, c):
+def test_a_part_does_not_start_as_the_whole(a, b, c):
     c.stop().clustered = False
     tap.same(c.launch().wait_exit(), 1, "exit status of a single node")
     assert "belongs to a peer of a cluster" in c.log()
@@ -269,22 +276,3 @@ def a_part_does_not_start_as_the_whole(a, b, c):
     tap.same(c.launch().wait_exit(), 1, "exit status without its tables")
     for peer in (a, b):
         tap.same(peer.request("POST", "/collections/load/points/scroll", {}).status, 500, "a read of all shards")
-
-
-with Cluster() as cluster:
-    first = cluster.single()
-    three = [first, cluster.peer(bootstrap=first), cluster.peer(bootstrap=first)]
-    for case in (
-        single_node_becomes_first_peer,
-        psql_shows_the_cluster,
-        no_view_passes_a_part_off_as_the_whole,
-        refused_changes_leave_nothing,
-        a_lock_delays_no_other_collection,
-        an_index_build_delays_no_change,
-        an_absent_peer_catches_up,
-        nothing_is_lost_by_kills,
-        a_catalog_of_format_4_is_upgraded,
-        a_part_does_not_start_as_the_whole,
-    ):
-        cluster.case(case.__name__.replace("_", " "), case, *three)
-tap.finish()

@@ -5,6 +5,7 @@ Each peer reads its own replica, so comparing the peers compares these.
 
 from typing import Any
 
+import pytest
 import tap
 from peers import Cluster, Peer, wait_until
 from replicated import Replicated
@@ -38,7 +39,12 @@ def scores(peer: Peer, mail: Replicated) -> list[dict[int, float]]:
     return [{hit["id"]: hit["score"] for hit in answer["points"]} for answer in answers]
 
 
-def histories(peers: list[Peer]) -> None:
+@pytest.fixture(scope="session")
+def peers(cluster: Cluster) -> list[Peer]:
+    return cluster.start(2)
+
+
+def test_replicas_rank_alike_whichever_of_them_is_vacuumed(peers: list[Peer]) -> None:
     mail = Replicated(peers, "mail", sparse_vectors={"words": {"modifier": "idf"}})
     tidy, untidy = peers
     untidy.psql(f"ALTER TABLE {mail.table()} SET (autovacuum_enabled = off)")
@@ -64,7 +70,7 @@ def histories(peers: list[Peer]) -> None:
     wait_until(lambda: is_fresh_after_vacuum(untidy), "the first scores on the other replica")
 
 
-def languages(peers: list[Peer]) -> None:
+def test_tokenizer_version_finds_chinese_japanese_korean_and_numbers(peers: list[Peer]) -> None:
     path = Replicated(peers, "news").path
     peers[0].put(f"{path}/index?wait=true", text_index("old", tokenizer="multilingual"))
     peers[0].put(f"{path}/index?wait=true", text_index("new", tokenizer_version=2))
@@ -83,15 +89,3 @@ def languages(peers: list[Peer]) -> None:
     tap.same([schema[field]["params"].get("tokenizer_version", "none") for field in ("old", "new")], ["none", 2])
     refusal = peers[0].request("PUT", f"{path}/index", text_index("new", tokenizer_version=3))
     tap.same((refusal.status, "tokenizer_version: value 3" in refusal.error), (422, True), refusal)
-
-
-def main() -> None:
-    with Cluster() as cluster:
-        peers = cluster.start(2)
-        cluster.case("replicas rank alike, whichever of them is vacuumed", histories, peers)
-        cluster.case("tokenizer_version finds Chinese, Japanese, Korean and numbers", languages, peers)
-    tap.finish()
-
-
-if __name__ == "__main__":
-    main()

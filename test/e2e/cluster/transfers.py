@@ -7,15 +7,17 @@ import os
 import re
 
 import gate
-import rebalancing
+import pytest
 from api import NOT_FOUND, metrics, refused
 from grpc_call import grpc_call
-from moving import LONG, Points, Shards, join, play, remove_by_force, route
+from moving import LONG, Points, Shards, join, remove_by_force, route
 from peers import open_transaction, wait_for_agreement, wait_until
 from replicated import SHORT_JOURNAL
 from tap import same
 
 INVALID_ARGUMENT = 3
+METHODS = ("snapshot", "stream_records", "wal_delta")
+pytest_plugins = ["moving_fixtures"]
 
 
 def listed(source, target, method="snapshot", sync=False, shard=0):
@@ -81,7 +83,16 @@ def send_difference(style, peers):
     shards.check(points)
 
 
-def progress(peers):
+@pytest.mark.parametrize("style", ["throttled", "fast", "single-point"])
+@pytest.mark.parametrize("method", METHODS)
+def test_a_shard_moves_during_updates(method, style, peers):
+    if method == "wal_delta":
+        send_difference(style, peers)
+    else:
+        move(method, style, peers)
+
+
+def test_every_peer_shows_a_copys_progress_and_refuses_a_second_transfer(peers):
     shards, points, source, target, other = one_shard(peers)
     with held(shards, "replicate_shard", source, target):
         for peer in peers:
@@ -101,7 +112,7 @@ def progress(peers):
     same(shards.states(), active(source, target))
 
 
-def indexes_come_last(peers):
+def test_snapshot_builds_the_indexes_before_the_target_becomes_active(peers):
     """During the build, the indexes change, and more is written than the journal usually keeps."""
     shards, points, source, target, _ = one_shard(peers, **SHORT_JOURNAL)
     definitions = f"SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = '{shards.table()}'::regclass"
@@ -120,7 +131,7 @@ def indexes_come_last(peers):
     shards.check_indexes()
 
 
-def old_snapshot(peers):
+def test_an_open_transaction_does_not_delay_the_indexes_of_a_transfer(peers):
     """A report holds the views, and a rebuild of the same collection waits for it. The move waits for neither."""
     shards = Shards(peers, shard_number=2)
     points = Points(shards)
@@ -137,7 +148,7 @@ def old_snapshot(peers):
     wait_until(lambda: target.psql("SELECT count(*) FROM qdrant_local.c") == str(len(points.wanted)), "the view")
 
 
-def report_on_the_source(peers):
+def test_an_open_transaction_on_the_source_delays_no_move(peers):
     """The shard leaves, comes back into its old table, and leaves again."""
     shards, points, source, target, _ = one_shard(peers)
     table = f"SELECT to_regclass('{shards.table()}')"
@@ -156,7 +167,7 @@ def report_on_the_source(peers):
     shards.check(points)
 
 
-def views_after_a_crash(peers):
+def test_a_start_renews_the_views_that_an_open_transaction_has_held(peers):
     shards, points, source, target, _ = one_shard(peers)
     count = "SELECT count(*) FROM qdrant_local.c"
     with open_transaction(target, count), open_transaction(source, count):
@@ -172,7 +183,7 @@ def views_after_a_crash(peers):
     shards.check(points)
 
 
-def copy_anew(peers):
+def test_an_existing_replica_is_copied_anew_if_write_consistency_factor_allows(peers):
     shards, points, leader, follower, _ = one_shard(peers, replication_factor=2)
     follower.psql(f"UPDATE {shards.table()} SET payload = payload || '{{\"damaged\": true}}'")
     shards.do("replicate_shard", **route(leader, follower))
@@ -185,7 +196,7 @@ def copy_anew(peers):
     refused(shards.ask("replicate_shard", **route(leader, follower)), 400, "write_consistency_factor")
 
 
-def rewrite_in_many_steps(peers):
+def test_a_rewrite_repairs_a_damaged_leader_which_stays_active(peers):
     """The damaged replica leads. It lacks some rows, and has others that it should not have."""
     shards, points, damaged, good, _ = one_shard(peers, replication_factor=2)
     points.upsert(good, range(200, 260), os.urandom(25_000).hex())
@@ -197,7 +208,7 @@ def rewrite_in_many_steps(peers):
     same(shards.events()["evictions"], 0)
 
 
-def drop_replicas(peers):
+def test_a_follower_and_the_leader_are_dropped_during_updates(peers):
     shards, points, leader, follower, last = one_shard(peers, replication_factor=3)
     with points.load(style="fast"):
         shards.do("drop_replica", shard_id=0, peer_id=follower.id)
@@ -208,7 +219,7 @@ def drop_replicas(peers):
     shards.check(points)
 
 
-def chain(peers):
+def test_a_shard_moves_in_a_chain_over_all_peers(peers):
     while LONG and len(peers) < 5:
         join(peers)
     shards, points, *ring = one_shard(peers)
@@ -224,14 +235,14 @@ def chain(peers):
         remove_by_force(peers, peers[-1])
 
 
-def no_replica_for_difference(peers):
+def test_wal_delta_falls_back_to_snapshot_without_a_replica(peers):
     shards, points, source, target, _ = one_shard(peers)
     with held(shards, "replicate_shard", source, target, method="wal_delta"):
         same(shards.transfers(), [listed(source, target, "snapshot", sync=True)])
     shards.check(points)
 
 
-def difference_too_large(peers):
+def test_wal_delta_falls_back_to_stream_records_after_a_large_difference(peers):
     shards, points, leader, follower, _ = one_shard(peers, replication_factor=2, **SHORT_JOURNAL)
     with gate.closed([follower], [0]):
         follower.kill()
@@ -244,7 +255,7 @@ def difference_too_large(peers):
     shards.check(points)
 
 
-def rate_limits(peers):
+def test_rate_limits_do_not_apply_to_transfers(peers):
     shards, points, source, target, _ = one_shard(peers)
     source.patch(shards.path, {"strict_mode_config": {"enabled": True, "read_rate_limit": 1, "write_rate_limit": 1}})
     for method in ("stream_records", "snapshot"):
@@ -256,7 +267,7 @@ def rate_limits(peers):
     shards.check(points)
 
 
-def mistakes(peers):
+def test_mistaken_transfers_are_refused_in_qdrants_words(peers):
     shards, _, source, target, other = one_shard(peers)
     unknown = f"Shard transfer {source.id} -> {target.id} for collection c:0 does not exist"
     for operation, fields, status, text in (
@@ -276,7 +287,7 @@ def mistakes(peers):
     same((shards.states(), shards.transfers()), (active(source), []))
 
 
-def over_grpc(peers):
+def test_grpc_moves_restarts_aborts_copies_and_drops(peers):
     shards, points, source, target, other = one_shard(peers)
 
     def setup(operation, start, end, more=""):
@@ -308,7 +319,7 @@ def over_grpc(peers):
 # ---- aborts and faults ----
 
 
-def abort_and_retry(peers):
+def test_an_aborted_move_leaves_nothing_and_succeeds_when_it_is_retried(peers):
     shards, points, source, target, _ = one_shard(peers)
     with points.load():
         with held(shards, "move_shard", source, target):
@@ -322,7 +333,7 @@ def abort_and_retry(peers):
     shards.check(points)
 
 
-def abort_copy(peers):
+def test_the_target_of_an_aborted_copy_recovers_by_itself(peers):
     shards, points, source, target, _ = one_shard(peers)
     with points.load():
         with held(shards, "replicate_shard", source, target):
@@ -333,7 +344,7 @@ def abort_copy(peers):
     shards.check(points)
 
 
-def restart(peers):
+def test_a_restart_changes_the_method_and_keeps_the_source(peers):
     shards, points, source, target, _ = one_shard(peers)
     with points.load(), held(shards, "replicate_shard", source, target, method="stream_records"):
         again = functools.partial(shards.do, "restart_transfer", **route(source, target, method="snapshot"))
@@ -342,7 +353,7 @@ def restart(peers):
     same(shards.states(), active(source, target))
 
 
-def target_is_killed(peers):
+def test_a_move_ends_when_its_target_is_killed(peers):
     shards, points, source, target, other = one_shard(peers)
     with points.load([source, other]), held(shards, "move_shard", source, target):
         target.kill()
@@ -352,7 +363,7 @@ def target_is_killed(peers):
     shards.check(points)
 
 
-def target_is_killed_while_indexing(peers):
+def test_a_move_ends_when_its_idle_target_is_killed_during_the_index_build(peers):
     """No update makes the leader call it."""
     shards, points, source, target, _ = one_shard(peers)
     with held_build(shards, source, target):
@@ -362,7 +373,7 @@ def target_is_killed_while_indexing(peers):
     shards.check(points)
 
 
-def index_build_fails(peers):
+def test_a_move_ends_when_its_index_build_fails(peers):
     shards, points, source, target, _ = one_shard(peers)
     with gate.after_builds(target, "RAISE 'no index today'"):
         shards.do("move_shard", **route(source, target))
@@ -373,7 +384,7 @@ def index_build_fails(peers):
     same(shards.states(), active(target))
 
 
-def source_is_killed(peers):
+def test_a_move_goes_on_when_its_source_is_killed(peers):
     shards, points, leader, follower, target = one_shard(peers, replication_factor=2)
     with points.load([follower, target]):
         with held(shards, "move_shard", leader, target):
@@ -384,7 +395,7 @@ def source_is_killed(peers):
     shards.check(points)
 
 
-def collection_is_deleted(peers):
+def test_a_collection_is_deleted_during_a_transfer(peers):
     shards, _, source, target, _ = one_shard(peers)
     with held(shards, "move_shard", source, target):
         gate.open_during(shards.drop, lambda: not source.get(f"{shards.path}/exists")["exists"], target)
@@ -395,7 +406,7 @@ def collection_is_deleted(peers):
 # ---- limits of repairs ----
 
 
-def incoming_limit(peers):
+def test_a_peer_receives_one_repair_at_a_time_and_requested_transfers_beside_it(peers):
     shards = Shards(peers, shard_number=3, replication_factor=3)
     points = Points(shards)
     other, _, victim = peers
@@ -416,7 +427,7 @@ def incoming_limit(peers):
     shards.check(points)
 
 
-def outgoing_limit(peers):
+def test_a_repair_waits_while_its_source_sends_another_transfer(peers):
     shards = Shards(peers, shard_number=2)
     points = Points(shards)
     source, busy, waiting = *shards.roles(), *shards.spare()
@@ -433,7 +444,7 @@ def outgoing_limit(peers):
     shards.check(points)
 
 
-def two_repairs_of_one_shard(peers):
+def test_two_dead_replicas_of_one_shard_are_repaired_in_turn(peers):
     """The replica that waits has the lower peer id, so the leader looks at it first."""
     shards, points, leader, *followers = one_shard(peers, replication_factor=3)
     waiting, first = sorted(followers, key=lambda peer: peer.id)
@@ -462,7 +473,7 @@ def restarted_with(peer, settings):
     peer.restart()
 
 
-def listener(peers):
+def test_a_listener_gets_updates_but_is_neither_awaited_nor_read(peers):
     shards, points, peer, *others = one_shard(peers, replication_factor=3)
     with restarted_with(peer, {"storage.node_type": "Listener", "storage.shard_transfer_method": "stream_records"}):
         wait_until(lambda: all(shards.states(through=each)[peer] == "Listener" for each in peers), "a listener")
@@ -498,7 +509,8 @@ def listener_gets_shards_on_request(peers, peer):
 # ---- removal of peers ----
 
 
-def removal_without_force(peers):
+@pytest.mark.last
+def test_neither_side_of_a_transfer_is_removed_without_force(peers):
     shards, points, source, target, *_ = one_shard(peers)
     with held(shards, "move_shard", source, target):
         for peer in (source, target):
@@ -507,7 +519,8 @@ def removal_without_force(peers):
     shards.check(points)
 
 
-def target_is_removed(peers):
+@pytest.mark.last
+def test_a_transfer_ends_when_its_target_is_removed_by_force(peers):
     shards, points, source, target, other, *_ = one_shard(peers)
     with points.load([source, other]), held(shards, "replicate_shard", source, target):
         remove_by_force(peers, target, shards)
@@ -515,14 +528,16 @@ def target_is_removed(peers):
     shards.check(points)
 
 
-def source_is_removed(peers):
+@pytest.mark.last
+def test_no_point_is_lost_when_the_source_of_a_transfer_is_removed_by_force(peers):
     shards, points, source, follower, target, *_ = one_shard(peers, replication_factor=2)
     with points.load([follower, target]), held(shards, "move_shard", source, target):
         remove_by_force(peers, source, shards)
     shards.check(points)
 
 
-def source_is_lost_before(peers):
+@pytest.mark.last
+def test_a_transfer_from_a_lost_peer_leaves_the_last_replica_alone(peers):
     shards, points, lost, last, other, *_ = one_shard(peers, replication_factor=2)
     lost.kill()
     for operation, method, through in itertools.product(
@@ -533,7 +548,8 @@ def source_is_lost_before(peers):
     shards.check(points)
 
 
-def source_is_lost_during_a_rewrite(peers):
+@pytest.mark.last
+def test_an_active_target_keeps_its_points_when_its_source_is_lost_midway(peers):
     shards, points, lost, last, *_ = one_shard(peers, replication_factor=2)
     with held(shards, "move_shard", lost, last):
         same((shards.states(), shards.transfers()), (active(lost, last), [listed(lost, last)]))
@@ -541,51 +557,3 @@ def source_is_lost_during_a_rewrite(peers):
     shards.wait_until_still()
     remove_by_force(peers, lost, shards)
     shards.check(points)
-
-
-SCENES = {
-    **{
-        f"{method} moves a shard during {style} updates": functools.partial(scene, style)
-        for method, scene in (
-            ("snapshot", functools.partial(move, "snapshot")),
-            ("stream_records", functools.partial(move, "stream_records")),
-            ("wal_delta", send_difference),
-        )
-        for style in ("throttled", "fast", "single-point")
-    },
-    "every peer shows a copy's progress, and refuses a second transfer": progress,
-    "snapshot builds the indexes before the target becomes active": indexes_come_last,
-    "an open transaction does not delay the indexes of a transfer": old_snapshot,
-    "an open transaction on the source delays no move": report_on_the_source,
-    "a start renews the views that an open transaction has held": views_after_a_crash,
-    "an existing replica is copied anew, if write_consistency_factor allows": copy_anew,
-    "a rewrite repairs a damaged leader, which stays active": rewrite_in_many_steps,
-    "a follower and the leader are dropped during updates": drop_replicas,
-    "a shard moves in a chain over all peers": chain,
-    "wal_delta falls back to snapshot without a replica": no_replica_for_difference,
-    "wal_delta falls back to stream_records after a large difference": difference_too_large,
-    "rate limits do not apply to transfers": rate_limits,
-    "mistaken transfers are refused in Qdrant's words": mistakes,
-    "gRPC moves, restarts, aborts, copies and drops": over_grpc,
-    "an aborted move leaves nothing, and succeeds when it is retried": abort_and_retry,
-    "the target of an aborted copy recovers by itself": abort_copy,
-    "a restart changes the method and keeps the source": restart,
-    "a move ends when its target is killed": target_is_killed,
-    "a move ends when its idle target is killed during the index build": target_is_killed_while_indexing,
-    "a move ends when its index build fails": index_build_fails,
-    "a move goes on when its source is killed": source_is_killed,
-    "a collection is deleted during a transfer": collection_is_deleted,
-    "a peer receives one repair at a time, and requested transfers beside it": incoming_limit,
-    "a repair waits while its source sends another transfer": outgoing_limit,
-    "two dead replicas of one shard are repaired in turn": two_repairs_of_one_shard,
-    "a listener gets updates, but is neither awaited nor read": listener,
-    **rebalancing.SCENES,
-    "neither side of a transfer is removed without force": removal_without_force,
-    "a transfer ends when its target is removed by force": target_is_removed,
-    "no point is lost when the source of a transfer is removed by force": source_is_removed,
-    "a transfer from a lost peer leaves the last replica alone": source_is_lost_before,
-    "an active target keeps its points when its source is lost midway": source_is_lost_during_a_rewrite,
-}
-
-if __name__ == "__main__":
-    play(SCENES)

@@ -14,7 +14,7 @@ from pages import blocks, psql
 ODD = "it's ä%20 #$$;"
 
 
-def collections(node, *_):
+def administer_collections(node):
     sql = Session(node)
     sql("CREATE ROLE operator; SET ROLE operator")
     sql.refuses("42501", "TABLE qdrant_cluster.collections")
@@ -48,7 +48,11 @@ def collections(node, *_):
     sql.refuses("42704", f"CALL qdrant_admin.drop_collection('{quoted}')")
 
 
-def moves(a, b, c):
+def test_procedures_administer_collections_for_a_role_with_usage(a):
+    administer_collections(a)
+
+
+def test_procedures_move_shards_and_an_open_scan_goes_on(a, b):
     sql = Session(a)
     sql.create("moved", shard_number=3)
     fill(sql, "moved", 3600)
@@ -68,7 +72,7 @@ def moves(a, b, c):
     same(len(b.get("/collections/moved/cluster")["local_shards"]), 1)
 
 
-def switching_off(a, b, c):
+def test_postgres_cluster_sql_switches_the_views_which_keep_their_grants(c):
     sql = Session(c)
     sql("CREATE VIEW above AS SELECT id FROM qdrant.docs")
     kept = "SELECT relacl::text, (SELECT count(attacl) FROM pg_attribute WHERE attrelid = oid), oid FROM pg_class"
@@ -83,14 +87,14 @@ def switching_off(a, b, c):
     same((sql.one("SELECT count(*) FROM above"), sql(f"{kept} WHERE oid = 'qdrant.docs'::regclass")), (3000, before))
 
 
-def a_copy_is_cut_off(a, *_):
+def test_a_restored_dump_cannot_change_the_original(a):
     Session(a)("CREATE DATABASE copied")
     psql(f"{a.conninfo} dbname=copied", run(Path(os.environ["STAGE_BIN"], "pg_dump"), "--schema-only", a.conninfo))
     for statement in ("DELETE FROM qdrant.whole", "CALL qdrant_admin.drop_collection('docs')"):
         Session(a, dbname="copied").refuses("55000", statement, "copied from another database")
 
 
-def lost_shards(a, b, c):
+def test_a_read_gets_all_shards_or_an_error(a, c):
     sql = Session(a)
     here = sql.one("SELECT id FROM qdrant_local.docs LIMIT 1")
     c.kill()
@@ -104,10 +108,10 @@ def lost_shards(a, b, c):
     sql.refuses("58000", "TABLE qdrant.docs", "was removed")
 
 
-def a_single_node(a, *_):
+def test_a_single_node_has_the_procedures_and_serves_a_foreign_table_over_tls(a):
     files = a.cluster.authority("sql").settings
     node = a.cluster.single(files | {"service.enable_tls": True, "cluster.p2p.enable_tls": None}).start()
-    collections(node)
+    administer_collections(node)
     Session(node).refuses("0A000", "CALL qdrant_admin.rebalance()")
     Session(node).create("alone", shard_number=2)
     sql = application(node, "secure", f"url '{node.url}'")
@@ -133,7 +137,7 @@ def dumps_are_restored(node):
     same(Session(node, dbname="vectors").count("alone"), 15)
 
 
-def an_external_server(a, *_):
+def test_a_peer_on_an_external_postgresql_uses_the_server_that_a_superuser_has_made(a):
     with Database(a.cluster.directory / "external") as database, contextlib.ExitStack() as running:
         peer = a.cluster.peer({"postgres.url": database.url}).start()
         running.callback(peer.kill)
@@ -147,14 +151,3 @@ def an_external_server(a, *_):
         peer.stop()
         same(Session(peer).count("early"), 10, "while vecextd is down")
         sql.refuses("58000", "DELETE FROM qdrant.early")
-
-
-CASES = {
-    "procedures administer collections, for a role with USAGE": collections,
-    "procedures move shards, and an open scan goes on": moves,
-    "postgres.cluster_sql switches the views, which keep their grants": switching_off,
-    "a restored dump cannot change the original": a_copy_is_cut_off,
-    "a read gets all shards or an error": lost_shards,
-    "a single node has the procedures, and serves a foreign table over TLS": a_single_node,
-    "a peer on an external PostgreSQL uses the server that a superuser has made": an_external_server,
-}

@@ -21,7 +21,7 @@ def psql(conninfo, script):
     return done.stdout.strip()
 
 
-def examples_run(a, b, c):
+def test_the_examples_of_the_readme_and_the_manual_run(a, b, c):
     first, own, writes, administration, _ = blocks()
     sql = Session(a)
     same(psql(a.conninfo, first), "1|A map")
@@ -33,6 +33,3 @@ def examples_run(a, b, c):
     psql(b.conninfo, administration.replace("=> 101,", f"=> {holders[0]},").replace("=> 202)", f"=> {spare})"))
     same(psql(a.conninfo, "DROP TABLE orders;" + blocks("README.md")[-1]), "1|A map")
     psql(a.conninfo, "DROP TABLE orders; CALL qdrant_admin.drop_collection('docs')")
-
-
-CASES = {"the examples of the README and the manual run": examples_run}

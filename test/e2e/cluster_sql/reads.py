@@ -12,7 +12,7 @@ NEAREST = "ORDER BY vector <=> '[9,2,5,1]'"
 BERLIN = "payload ->> 'city' = 'Berlin'"
 
 
-def work_goes_to_the_shards(a, b, c):
+def test_conditions_orders_limits_counts_and_ids_go_to_the_shards(a, b):
     sql = Session(a)
     sql.create("docs", vectors={"size": 4, "distance": "Cosine"}, shard_number=3)
     fill(sql, "docs", POINTS)
@@ -44,7 +44,7 @@ def work_goes_to_the_shards(a, b, c):
         same(sql.count("docs"), POINTS)
 
 
-def errors_have_their_states(a, b, c):
+def test_errors_of_reads_have_their_sqlstates_and_grants_apply(a, c):
     sql = Session(c)
     for i in range(1, 9):  # on every peer
         sql.refuses("22P02", f"SELECT FROM qdrant.docs WHERE id = {4 * i} AND (payload ->> 'city')::int = 1", "Berlin")
@@ -74,7 +74,7 @@ def errors_have_their_states(a, b, c):
             same(a.request(method, "/collections/docs/rows", body).status, 400, body)
 
 
-def guards_come_before_casts(a, b, c):
+def test_a_guard_protects_a_cast_as_in_a_table(a):
     sql = Session(a)
     sql.create("mixed", shard_number=3)
     sql("""INSERT INTO qdrant.mixed (id, payload, vector)
@@ -114,7 +114,7 @@ def guards_come_before_casts(a, b, c):
     a.delete("/collections/mixed")
 
 
-def cancelling_stops_the_shards(a, b, c):
+def test_cancelling_stops_the_statement_on_another_peer(a, b):
     sql, holder = Session(a), Session(b)
     waiting = "SELECT count(*) FROM pg_locks WHERE NOT granted"
     holder("BEGIN; LOCK qdrant_local.docs")
@@ -126,7 +126,7 @@ def cancelling_stops_the_shards(a, b, c):
     same(sql.count("docs"), POINTS)
 
 
-def an_application_connects(a, b, c):
+def test_an_applications_database_imports_collections_with_keys_and_another_encoding(a, b, c):
     closed = f"http://{a.host}:{a.cluster.free_port()}"
     sql = application(a, "shop", f"url '{closed}, {b.url}/'", encoding="LATIN1")
     importing = "IMPORT FOREIGN SCHEMA qdrant {} FROM SERVER search INTO qdrant"
@@ -166,7 +166,7 @@ def an_application_connects(a, b, c):
     sql.refuses("42501", "ALTER SERVER search OPTIONS (ca_file 'ca.pem')")
 
 
-def a_whole_peer_reads_locally(a, b, c):
+def test_a_peer_with_all_shards_keeps_snapshots_and_row_locks(c):
     sql, other = Session(c), Session(c)
     sql.create("whole", shard_number=1, replication_factor=3)
     fill(sql, "whole", 50)
@@ -192,7 +192,7 @@ def a_whole_peer_reads_locally(a, b, c):
         c.process.send_signal(signal.SIGCONT)
 
 
-def keyword_indexes_keep_the_meaning(a, b, c):
+def test_a_keyword_index_changes_no_text_comparison_and_a_vector_may_be_named_xmin(a):
     sql = Session(a)
     sql.create("words", vectors={"xmin": DOT}, shard_number=3)
     values = """'["x", ["x"], 1.5, "1.5", true, "true", "", " x", {"k": "x"}, [{"k": "x"}], null]'"""
@@ -210,7 +210,7 @@ def keyword_indexes_keep_the_meaning(a, b, c):
     same(sql(search.format("absent", "AND (payload ->> 'k')::int > 0")), [], "a guarded cast")
 
 
-def shard_keys(a, b, c):
+def test_an_id_under_two_shard_keys_is_two_rows(a, b):
     sql = Session(a)
     sql.create("tenants", sharding_method="custom", shard_number=2)
     columns = "SELECT string_agg(attname, ' ' ORDER BY attnum) FROM pg_attribute WHERE attrelid = %s::regclass"
@@ -239,15 +239,3 @@ def shard_keys(a, b, c):
     same(sql("SELECT shard_key, more FROM qdrant.tenants WHERE id = 7"), [("it's", None)])
     a.delete("/collections/tenants/vectors/more?wait=true")
     same(sql("SELECT shard_key FROM qdrant.tenants WHERE id = 7"), [("it's",)], "the column stays")
-
-
-CASES = {
-    "conditions, orders, limits, counts and ids go to the shards": work_goes_to_the_shards,
-    "errors of reads have their SQLSTATEs, and grants apply": errors_have_their_states,
-    "a guard protects a cast as in a table": guards_come_before_casts,
-    "cancelling stops the statement on another peer": cancelling_stops_the_shards,
-    "an application's database imports collections, with keys and another encoding": an_application_connects,
-    "a peer with all shards keeps snapshots and row locks": a_whole_peer_reads_locally,
-    "a keyword index changes no result of ->>, and a vector may be named xmin": keyword_indexes_keep_the_meaning,
-    "an id under two shard keys is two rows": shard_keys,
-}

@@ -11,7 +11,7 @@ from tap import same
 INSERT = "INSERT INTO qdrant.notes (id) VALUES ({})"
 
 
-def the_api_sees_the_rows(a, b, c):
+def test_the_api_sees_what_copy_and_update_wrote_of_every_type(a, b, c):
     rows = {"multivector_config": {"comparator": "max_sim"}, "datatype": "float16"}
     vectors = {
         "payload": DOT | {"distance": "Cosine"},
@@ -36,7 +36,7 @@ def the_api_sees_the_rows(a, b, c):
     shards.check()
 
 
-def transactions(a, b, c):
+def test_rows_are_sent_at_commit_in_order_without_those_rolled_back(a, b):
     sql, other = Session(a), Session(b)
     sql.create("notes", shard_number=3, replication_factor=2, hnsw_config={"m": 0})
     sql(f"BEGIN; {INSERT.format(1)}; ROLLBACK")
@@ -53,7 +53,7 @@ def transactions(a, b, c):
     same(other("DELETE FROM qdrant.notes USING generate_series(1, 3) RETURNING id"), [("3",)])
 
 
-def bad_rows_leave_nothing(a, b, c):
+def test_a_bad_last_row_leaves_nothing_written(a, c):
     sql = Session(c)
     sql("SET work_mem = 64; CREATE TEMP TABLE mine ()")
     many = "INSERT INTO mine SELECT; INSERT INTO qdrant.notes (id) SELECT generate_series(1, 9000);"
@@ -82,7 +82,7 @@ def bad_rows_leave_nothing(a, b, c):
     same(sql(rare + ", id LIMIT 12"), sql(rare + ", id"), "a search that ends in a sort")
 
 
-def conflicts(a, b, c):
+def test_no_concurrent_change_is_lost(a, b, c):
     sql, other = Session(a), Session(b)
     for statement in ("DELETE FROM qdrant.notes", "UPDATE qdrant.notes SET vector = NULL"):
         for where in ("id = 11998", "id IN (1, 2, 3, 4, 11998)", "true"):
@@ -110,7 +110,7 @@ def conflicts(a, b, c):
     same(sql.one("SELECT payload -> 'i' FROM qdrant.notes WHERE id = 0"), 45)
 
 
-def memory_is_bounded(a, b, c):
+def test_writes_and_scans_take_bounded_memory(a):
     sql = Session(a)
     used = "SELECT sum(total_bytes) FROM pg_backend_memory_contexts"
     sql("SET work_mem = 64; BEGIN; DECLARE scan NO SCROLL CURSOR FOR TABLE qdrant.notes; MOVE 11000 IN scan")
@@ -123,12 +123,3 @@ def memory_is_bounded(a, b, c):
     at_large = f"CASE WHEN id = 20001 THEN ({used}) END"
     ((count, most),) = sql(f"SELECT count(payload), max({at_large}) FROM qdrant.notes")
     same((count, most < 20 << 20), (12150, True), "a page of rows that are much larger than the earlier ones")
-
-
-CASES = {
-    "the API sees what COPY and UPDATE wrote, of every type": the_api_sees_the_rows,
-    "rows are sent at COMMIT, in order, without those rolled back": transactions,
-    "a bad last row leaves nothing written": bad_rows_leave_nothing,
-    "no concurrent change is lost": conflicts,
-    "writes and scans take bounded memory": memory_is_bounded,
-}

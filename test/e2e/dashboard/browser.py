@@ -219,5 +219,5 @@ class Browser:
             self.new_requests()
             tap.same(self._complaints(), [], "the browser's console")
 
-        if re.search(os.environ.get("SCENES", ""), name):
+        if tap.is_selected(name):
             tap.case(name, run)

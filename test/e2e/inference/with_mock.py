@@ -8,14 +8,15 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-import tap
+import pytest
 from grpc_call import grpc_call
 from mock_server import MockServer
-from peers import Cluster, wait_until
+from peers import wait_until
 from tap import same
 
 C, KEY = "/collections/c", "sk-secret"
 WORKERS = 16
+SETTINGS = {"service.api_key": "manager", "service.read_only_api_key": "reader"}
 
 
 def embed(call):
@@ -35,11 +36,11 @@ def points(*inputs, name="dense"):
     return {"points": [{"id": i, "vector": {name: given}, "payload": {"g": i % 2}} for i, given in enumerate(inputs)]}
 
 
-def upsert(*inputs, name="dense", query="", headers=None):
+def upsert(node, *inputs, name="dense", query="", headers=None):
     return node.request("PUT", f"{C}/points{query}", points(*inputs, name=name), headers)
 
 
-def stored(name="dense"):
+def stored(node, name="dense"):
     page = node.post(f"{C}/points/scroll", {"with_vector": True, "limit": 100})
     return [point["vector"][name] for point in page["points"]]
 
@@ -59,10 +60,24 @@ def hold_next_call():
     return release
 
 
-def texts_go_in_batches_over_one_connection():
+@pytest.fixture(scope="session")
+def node(cluster):
+    node = cluster.single({f"inference.{key}": value for key, value in SECTION.items()})
+    node.settings["service.max_workers"] = WORKERS
+    node.start().put(C, {"vectors": VECTORS, "sparse_vectors": {"sparse": {}}})
+    return node
+
+
+@pytest.fixture(autouse=True)
+def no_calls_or_points(node):
+    service.planned, service.calls = [], []
+    node.post(f"{C}/points/delete", {"filter": {}})
+
+
+def test_texts_go_in_batches_over_one_connection(node):
     vectors = [[i % 10, 1] for i in range(15)]
-    same(upsert(*map(text, vectors), [5, 5]).status, 200)
-    same(stored(), [*vectors, [5, 5]])
+    same(upsert(node, *map(text, vectors), [5, 5]).status, 200)
+    same(stored(node), [*vectors, [5, 5]])
     calls = service.take_calls()
     same([len(call.body["input"]) for call in calls], [4, 4, 2], "equal texts go once")
     same(calls[2].body, {"model": "remote:v1", "input": ["passage: [8, 1]", "passage: [9, 1]"], "dimensions": 2})
@@ -70,22 +85,22 @@ def texts_go_in_batches_over_one_connection():
         {(c.path, c.headers["authorization"], c.port) for c in calls},
         {("/v1/embeddings", f"Bearer {KEY}", calls[0].port)},
     )
-    same(upsert(*({"text": f"[{i}, 1]" + " " * 600_000, "model": "LISTED"} for i in range(2))).status, 200)
+    same(upsert(node, *({"text": f"[{i}, 1]" + " " * 600_000, "model": "LISTED"} for i in range(2))).status, 200)
     same(len(service.take_calls()), 2, "long texts go alone")
     node.put(f"{C}/points/vectors", {"points": [{"id": 0, "vector": {"dense": text([3, 4])}}]})
-    same(stored()[0], [3, 4])
-    same(upsert(text([1, 2])).body["usage"]["inference"], {"models": {"listed": {"tokens": 5}}})
+    same(stored(node)[0], [3, 4])
+    same(upsert(node, text([1, 2])).body["usage"]["inference"], {"models": {"listed": {"tokens": 5}}})
 
 
-def other_models_go_to_qdrants_address():
+def test_other_models_go_to_qdrants_address(node):
     odd = 'a "b"\n\\ é'
     given = [
         text([1, 2], odd) | {"options": {"x": 1}},
         {"image": odd, "model": odd},
         {"object": {"a": 1}, "model": odd},
     ]
-    same(upsert(*given, text([3, 4])).status, 200)
-    same(stored(), [[1, 2], [7, 7], [7, 7], [3, 4]])
+    same(upsert(node, *given, text([3, 4])).status, 200)
+    same(stored(node), [[1, 2], [7, 7], [7, 7], [3, 4]])
     sent = [("[1, 2]", "text", {"x": 1}), (odd, "image", None), ({"a": 1}, "object", None)]
     inputs = [{"data": data, "data_type": kind, "model": odd, "options": options} for data, kind, options in sent]
     same(service.take_calls()[0].body, {"inputs": inputs, "inference": "update", "token": KEY})
@@ -93,16 +108,16 @@ def other_models_go_to_qdrants_address():
     same(service.take_calls()[0].body["inference"], "search")
 
 
-def it_may_return_sparse_vectors_and_multivectors():
-    upsert(text({"indices": [9, 2], "values": [1, 3]}, "m"), name="sparse")
-    same(stored("sparse"), [{"indices": [2, 9], "values": [3, 1]}])
-    upsert(text([[1, 2], [3, 4]], "m"), name="multi")
-    same(stored("multi"), [[[1, 2], [3, 4]]])
-    same(upsert({"text": "sky", "model": "Qdrant/bm25"}, name="sparse").status, 200)
+def test_it_may_return_sparse_vectors_and_multivectors(node):
+    upsert(node, text({"indices": [9, 2], "values": [1, 3]}, "m"), name="sparse")
+    same(stored(node, "sparse"), [{"indices": [2, 9], "values": [3, 1]}])
+    upsert(node, text([[1, 2], [3, 4]], "m"), name="multi")
+    same(stored(node, "multi"), [[[1, 2], [3, 4]]])
+    same(upsert(node, {"text": "sky", "model": "Qdrant/bm25"}, name="sparse").status, 200)
     same(len(service.calls), 2, "BM25 stays local")
 
 
-def all_searches(a, b):
+def all_searches(node, a, b):
     pairs, naive = [{"positive": a, "negative": b}], {"naive": {"a": 1, "b": 1, "c": 1}}
     feedback = [{"example": a, "score": 1}, {"example": b, "score": 0}]
     queries = [
@@ -120,16 +135,16 @@ def all_searches(a, b):
     ]
 
 
-def a_text_finds_what_its_vector_finds():
-    upsert(*([i, 9 - i * i] for i in range(6)))
-    same(all_searches(text([1, 0]), text([0, 1])), all_searches([1, 0], [0, 1]))
+def test_a_text_finds_what_its_vector_finds(node):
+    upsert(node, *([i, 9 - i * i] for i in range(6)))
+    same(all_searches(node, text([1, 0]), text([0, 1])), all_searches(node, [1, 0], [0, 1]))
     same([call.body["input"] for call in service.calls], [["query: [0, 1]", "query: [1, 0]"], *[["query: [1, 0]"]] * 2])
     spans = json.dumps(node.post(f"{C}/inspect/query", nearest(text([1, 0])))["spans"])
     assert '"gen_ai.usage.input_tokens": 5' in spans, spans
 
 
-def a_refused_input_can_fail_only_its_query():
-    upsert([1, 2])
+def test_a_refused_input_can_fail_only_its_query(node):
+    upsert(node, [1, 2])
     image = nearest({"image": "x", "model": "listed"})
     batch = {"searches": [image, nearest(text([1, 1]))]}
     refused(node.request("POST", f"{C}/points/query/batch", batch), 400, "takes only text")
@@ -138,7 +153,7 @@ def a_refused_input_can_fail_only_its_query():
     same(node.post(f"{C}/points/query/batch", {"searches": [image], "on_error": "fail_query"}), [bad])
 
 
-def grpc_embeds_too():
+def test_grpc_embeds_too(node):
     for model in ("listed", "m"):
         document = f'document {{ text: "[{len(model)}, 0]" model: "{model}" }}'
         vectors = f'vectors {{ vectors {{ vectors {{ key: "dense" value {{ {document} }} }} }} }}'
@@ -153,14 +168,14 @@ def grpc_embeds_too():
         same(len(service.take_calls()), 3)
 
 
-def passing_failures_are_retried():
+def test_passing_failures_are_retried(node):
     service.planned, start = [None, (429, "", ("Retry-After", 1))], time.monotonic()
-    same(upsert(text([1, 2])).status, 200)
+    same(upsert(node, text([1, 2])).status, 200)
     assert time.monotonic() - start >= 1
-    same((stored(), len(service.calls)), ([[1, 2]], 3))
+    same((stored(node), len(service.calls)), ([[1, 2]], 3))
 
 
-def a_failure_writes_nothing():
+def test_a_failure_writes_nothing(node):
     def answer(*vectors, index=0):
         return [(200, {"data": [{"index": index, "embedding": vector} for vector in vectors]})]
 
@@ -181,106 +196,109 @@ def a_failure_writes_nothing():
         operations = [{"upsert": points([1, 1])}, {"upsert": points(*(text([next(fresh), 1]) for _ in range(5)))}]
         service.planned = [embed, *failures]
         refused(node.request("POST", f"{C}/points/batch", {"operations": operations}), status, words)
-        same((stored(), len(service.take_calls())), ([], 1 + len(failures)), words)
+        same((stored(node), len(service.take_calls())), ([], 1 + len(failures)), words)
     service.planned = [None] * 9
-    refused(upsert(text([1, 2])), 500, "gave no answer")
+    refused(upsert(node, text([1, 2])), 500, "gave no answer")
     assert "wrong key ***" in node.log() and KEY not in node.log()
 
 
-def a_repeated_request_pays_only_for_the_rest():
+def test_a_repeated_request_pays_only_for_the_rest(node):
     vectors = [[i, 77] for i in range(10)]
     for _ in range(2):
         service.planned = [embed, (429, "", ("Retry-After", 60))]
-        refused(upsert(*map(text, vectors)), 429, "longer `timeout`")
+        refused(upsert(node, *map(text, vectors)), 429, "longer `timeout`")
     service.take_calls()
     node.post(f"{C}/points/query", nearest(text(vectors[0])))
-    upsert(text(vectors[0], "m"))
+    upsert(node, text(vectors[0], "m"))
     same(len(service.take_calls()), 2, "a search and another model get their own vectors")
-    same((upsert(*map(text, vectors)).status, stored()), (200, vectors))
+    same((upsert(node, *map(text, vectors)).status, stored(node)), (200, vectors))
     same([call.body["input"] for call in service.calls], [["passage: [8, 77]", "passage: [9, 77]"]])
 
 
-def azures_deployments_get_the_key_in_their_header():
-    same(upsert(text([1, 2], "azure"), text([1, 2])).status, 200)
+def test_azures_deployments_get_the_key_in_their_header(node):
+    same(upsert(node, text([1, 2], "azure"), text([1, 2])).status, 200)
     wanted = [("/openai/deployments/d/embeddings?api-version=1", KEY), ("/v1/embeddings", None)]
     same([(call.path, call.headers["api-key"]) for call in service.calls], wanted)
 
 
-def a_requests_timeout_ends_the_wait():
-    service.planned = [lambda _: threading.Event().wait()] * 2
-    refused(upsert(text([1, 2]), query="?timeout=1"), 408, "did not answer in time")
-    refused(node.request("POST", f"{C}/points/query?timeout=1", nearest(text([1, 2]))), 408, "did not answer in time")
-    same(stored(), [])
-
-
-def a_lock_that_comes_meanwhile_holds():
+def test_a_lock_that_comes_meanwhile_holds(node):
     release = hold_next_call()
     with ThreadPoolExecutor() as pool:
-        waiting = pool.submit(upsert, text([1, 2]))
+        waiting = pool.submit(upsert, node, text([1, 2]))
         wait_until(service.take_calls, "the call")
         node.post("/locks", {"write": True})
         release.set()
-    statuses = waiting.result().status, upsert(text([1, 2])).status
+    statuses = waiting.result().status, upsert(node, text([1, 2])).status
     node.post("/locks", {"write": False})
-    same((statuses, stored(), service.calls), ((403, 403), [], []))
+    same((statuses, stored(node), service.calls), ((403, 403), [], []))
 
 
-def refused_requests_cost_no_call():
+def test_refused_requests_cost_no_call(node):
     one = text([1, 2])
     same(node.request("POST", f"{C}/points/query", nearest(one), {}).status, 401)
-    same(upsert(one, headers={"api-key": "reader"}).status, 403)
+    same(upsert(node, one, headers={"api-key": "reader"}).status, 403)
     same(node.request("PUT", "/collections/absent/points", points(one)).status, 404)
-    refused(upsert(one, name="absent"), 400, "absent")
-    refused(upsert(*[one] * 10_001), 400, "10001 inputs")
+    refused(upsert(node, one, name="absent"), 400, "absent")
+    refused(upsert(node, *[one] * 10_001), 400, "10001 inputs")
     node.patch(C, {"strict_mode_config": {"enabled": True, "upsert_max_batchsize": 1}})
-    answer = upsert(one, one)
+    answer = upsert(node, one, one)
     node.patch(C, {"strict_mode_config": {"enabled": False}})
     refused(answer, 400, "upsert limit")
     same(service.calls, [])
 
 
-def a_client_cannot_choose_the_address():
+def test_a_client_cannot_choose_the_address(node):
     other = MockServer(embed)
     options = {"options": dict.fromkeys(["url", "address", "base_url", "model"], other.url)}
-    same(upsert(text([1, 2], other.url) | options, text([1, 2]) | options).status, 200)
+    same(upsert(node, text([1, 2], other.url) | options, text([1, 2]) | options).status, 200)
     same((other.calls, [call.path for call in service.calls]), ([], ["/qdrant", "/v1/embeddings"]))
     assert other.url not in str(service.calls[1].body)
     assert all("manager" not in f"{call.headers} {call.body}" for call in service.calls), "the client's key stays here"
 
 
-def concurrent_requests_get_their_own_vectors():
-    upsert([1, 0])
+def test_concurrent_requests_get_their_own_vectors(node):
+    upsert(node, [1, 0])
     with ThreadPoolExecutor(8) as pool:
         answers = pool.map(lambda i: node.post(f"{C}/points/query", nearest(text([i, 0]))), range(40))
     same([answer["points"][0]["score"] for answer in answers], list(range(40)))
 
 
-def a_slow_service_delays_only_its_requests():
+def test_a_requests_timeout_ends_the_wait(node):
+    service.planned = [lambda _: threading.Event().wait()] * 2
+    refused(upsert(node, text([1, 2]), query="?timeout=1"), 408, "did not answer in time")
+    refused(node.request("POST", f"{C}/points/query?timeout=1", nearest(text([1, 2]))), 408, "did not answer in time")
+    same(stored(node), [])
+
+
+def test_a_slow_service_delays_only_its_requests(node):
     release, count = threading.Event(), WORKERS + 4
     service.planned = [lambda call: release.wait() and embed(call)] * 2 * count
     with ThreadPoolExecutor(2 * count) as pool:
-        slow = [pool.submit(upsert, text([9, 7])) for _ in range(count)]
+        slow = [pool.submit(upsert, node, text([9, 7])) for _ in range(count)]
         slow += [pool.submit(node.request, "POST", f"{C}/points/query", nearest(text([9, 7]))) for _ in range(count)]
         try:
             wait_until(lambda: len(service.calls) >= 2 * WORKERS, "the calls")
-            same((upsert([3, 4]).status, stored(), node.request("GET", "/metrics").status), (200, [[3, 4]], 200))
+            same(
+                (upsert(node, [3, 4]).status, stored(node), node.request("GET", "/metrics").status),
+                (200, [[3, 4]], 200),
+            )
             same(len(service.calls), 2 * WORKERS, "calls at a time")
         finally:
             release.set()
         same({request.result().status for request in slow}, {200})
 
 
-def an_abandoned_upsert_is_not_written():
+def test_an_abandoned_upsert_is_not_written(node):
     release = hold_next_call()
     with contextlib.closing(node.connect()) as connection:
         connection.request("PUT", f"{C}/points", json.dumps(points(text([9, 8]))), {"api-key": "manager"})
         wait_until(lambda: service.calls, "the call")
         connection.sock.shutdown(socket.SHUT_WR)  # the server sees a hang-up, and we still see the request's end
         release.set()
-        same((connection.getresponse().status, stored()), (408, []))
+        same((connection.getresponse().status, stored(node)), (408, []))
 
 
-def telemetry_names_the_models():
+def test_telemetry_names_the_models(node):
     same(node.get("/telemetry")["app"]["inference_models"], ["azure", "listed"])
     report = str(node.get("/telemetry?details_level=9"))
     assert KEY not in report and service.url not in report
@@ -289,15 +307,15 @@ def telemetry_names_the_models():
     same(node.restart().get("/telemetry")["app"]["inference_models"], [])
 
 
-def a_silent_attempt_is_repeated():
+def test_a_silent_attempt_is_repeated(node):
     hold_next_call()
-    same((upsert(text([1, 2])).status, stored()), (200, [[1, 2]]))
+    same((upsert(node, text([1, 2])).status, stored(node)), (200, [[1, 2]]))
 
 
-def without_a_service_the_error_names_the_settings():
+def test_without_a_service_the_error_names_the_settings(node):
     node.settings["inference.address"] = None
     assert "inference_models" not in node.restart().get("/telemetry")["app"]
-    refused(upsert(text([1, 2])), 400, "inference.models")
+    refused(upsert(node, text([1, 2])), 400, "inference.models")
 
 
 service = MockServer(embed)
@@ -309,34 +327,3 @@ AZURE = LISTED | {"url": service.url + "/openai/deployments/d?api-version=1"}
 SECTION |= {f"models.azure.{key}": value for key, value in AZURE.items()}
 DENSE = {"size": 2, "distance": "Dot"}
 VECTORS = {"dense": DENSE, "multi": DENSE | {"multivector_config": {"comparator": "max_sim"}}}
-
-with Cluster({"service.api_key": "manager", "service.read_only_api_key": "reader"}) as cluster:
-    node = cluster.single({f"inference.{key}": value for key, value in SECTION.items()})
-    node.settings["service.max_workers"] = WORKERS
-    node.start().put(C, {"vectors": VECTORS, "sparse_vectors": {"sparse": {}}})
-    for function in (
-        texts_go_in_batches_over_one_connection,
-        other_models_go_to_qdrants_address,
-        it_may_return_sparse_vectors_and_multivectors,
-        a_text_finds_what_its_vector_finds,
-        a_refused_input_can_fail_only_its_query,
-        grpc_embeds_too,
-        passing_failures_are_retried,
-        a_failure_writes_nothing,
-        a_repeated_request_pays_only_for_the_rest,
-        azures_deployments_get_the_key_in_their_header,
-        a_lock_that_comes_meanwhile_holds,
-        refused_requests_cost_no_call,
-        a_client_cannot_choose_the_address,
-        concurrent_requests_get_their_own_vectors,
-        a_requests_timeout_ends_the_wait,
-        a_slow_service_delays_only_its_requests,
-        an_abandoned_upsert_is_not_written,
-        telemetry_names_the_models,
-        a_silent_attempt_is_repeated,
-        without_a_service_the_error_names_the_settings,
-    ):
-        service.planned, service.calls = [], []
-        node.post(f"{C}/points/delete", {"filter": {}})
-        cluster.case(function.__name__.replace("_", " "), function)
-tap.finish()

@@ -1,12 +1,12 @@
-# common.py: what the scripts of this folder share. Their arguments are URL [GRPC_PORT]; with a port they use gRPC.
-import sys
+# common.py: what the scripts of this folder share.
+# SIDECAR_URL names the server. With SIDECAR_GRPC_PORT, the cases use gRPC.
+import os
 
-import tap
 from clients import connect
 from qdrant_client import models
 
-URL, OVER_GRPC = sys.argv[1], len(sys.argv) > 2
-client = connect(*sys.argv[1:3])
+URL, OVER_GRPC = os.environ["SIDECAR_URL"], "SIDECAR_GRPC_PORT" in os.environ
+client = connect(URL, os.environ.get("SIDECAR_GRPC_PORT"))
 
 
 def multi(size, distance="Dot", **options):
@@ -16,9 +16,3 @@ def multi(size, distance="Dot", **options):
 def create(name, vectors, **options):
     client.delete_collection(name)
     client.create_collection(name, vectors, **options)
-
-
-def run(*cases):
-    for case in cases:
-        tap.case(case.__name__.replace("_", " "), case)
-    tap.finish()

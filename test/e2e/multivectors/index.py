@@ -1,7 +1,7 @@
 # index.py: when the index of a multivector is built and searched, and how much it finds.
 import random
 
-from common import client, create, multi, run
+from common import client, create, multi
 from qdrant_client import models
 from statements import plan_of_last_search, psql
 from tap import same
@@ -35,7 +35,7 @@ def uses_index(using="unit", query=None, **options):
     return bool(index) and index in plan
 
 
-def load():
+def test_load():
     thresholds = {"hnsw_config": {"full_scan_threshold": 1000}, "optimizers_config": {"indexing_threshold": 1000}}
     create("docs", VECTORS, **thresholds)
     client.create_payload_index("docs", "g", "integer")
@@ -54,7 +54,7 @@ def load():
     same((info.config.params.vectors, info.status, info.indexed_vectors_count), (VECTORS, "green", 2 * POINTS))
 
 
-def only_plain_searches_use_it():
+def test_only_plain_searches_use_it():
     assert uses_index() and uses_index("bytes") and uses_index(limit=2000)
     assert uses_index(search_params=models.SearchParams(hnsw_ef=2**40))
     same(index_of("euclid"), "")
@@ -72,7 +72,7 @@ def recall(queries, using, hnsw_ef=None, **options):
     return 10 * sum(len(a & b) for a, b in zip(found, wanted, strict=True)) / len(queries)
 
 
-def hnsw_ef_sets_its_recall():
+def test_hnsw_ef_sets_its_recall():
     """Random rows have no clusters, so their recall is lower than that of a model's."""
     queries = [rows() for _ in range(10)]
     for using in ("unit", "bytes"):
@@ -80,7 +80,7 @@ def hnsw_ef_sets_its_recall():
         assert low < 80 <= usual <= high == 100, (using, low, usual, high)
 
 
-def filters_and_groups_are_served():
+def test_filters_and_groups_are_served():
     same(
         recall(
             [rows() for _ in range(5)], "unit", query_filter=models.Filter(must=[{"key": "g", "match": {"value": 3}}])
@@ -91,11 +91,8 @@ def filters_and_groups_are_served():
     same([len(group.hits) for group in groups], [4] * 7)
 
 
-def m_drops_and_creates_it():
+def test_m_drops_and_creates_it():
     for m in (0, 8):
         client.update_collection("docs", vectors_config={"unit": models.VectorParamsDiff(hnsw_config={"m": m})})
         wait_until(lambda: client.get_collection("docs").status == "green", "a green collection")
         same((bool(index_of("unit")), uses_index()), (m > 0, m > 0))
-
-
-run(load, only_plain_searches_use_it, hnsw_ef_sets_its_recall, filters_and_groups_are_served, m_drops_and_creates_it)

@@ -2,7 +2,7 @@
 import math
 import random
 
-from common import client, create, multi, run
+from common import client, create, multi
 from qdrant_client import QdrantClient, models
 from tap import same
 
@@ -46,7 +46,7 @@ def recommend(positive, negative, strategy):
     return models.RecommendQuery(recommend={"positive": positive, "negative": negative, "strategy": strategy})
 
 
-def load():
+def test_load():
     for name, count in (("docs", POINTS), ("other", 3)):
         points = [point(id_) for id_ in range(count)]
         create(name, VECTORS, shard_number=2)
@@ -57,7 +57,7 @@ def load():
     same(client.count("docs", models.Filter(must=[{"has_vector": "Dot"}])).count, POINTS * 9 // 10)
 
 
-def nearest():
+def test_nearest():
     for using in DISTANCES:
         query, one = rows(), row()
         found = compare(query, using, limit=POINTS)
@@ -68,7 +68,7 @@ def nearest():
         compare(2, using, lookup_from=models.LookupLocation(collection="other", vector="Dot"))
 
 
-def examples():
+def test_examples():
     for using in DISTANCES:
         pairs = [models.ContextPair(positive=rows(), negative=rows()), models.ContextPair(positive=3, negative=4)]
         for strategy in ("best_score", "sum_scores"):
@@ -79,14 +79,14 @@ def examples():
         same_hits(*(sorted(answer.points, key=lambda hit: hit.id) for answer in (found, wanted)), using)
 
 
-def averages_join_rows():
+def test_averages_join_rows():
     for using in DISTANCES:
         good, one, bad = rows(), row(), rows()
         joined = [*good, one, *([-x for x in values] for values in bad)]
         compare(recommend([good, one], [bad], "average_vector"), using, joined)
 
 
-def feedback():
+def test_feedback():
     """Local mode has none for multivectors, so the formula is applied to its similarities."""
     examples = [rows() for _ in range(3)]
     target, better, worse = (
@@ -101,18 +101,18 @@ def feedback():
     same_hits(found, wanted[:10], query)
 
 
-def mmr():
+def test_mmr():
     for using in ("Cosine", "Dot"):
         compare(models.NearestQuery(nearest=rows(), mmr={"diversity": 0.6, "candidates_limit": 30}), using)
 
 
-def reranking():
+def test_reranking():
     for using in DISTANCES:
         compare(rows(), using, prefetch=models.Prefetch(query=row(), using="dense", limit=25))
         compare(row(), "dense", prefetch=models.Prefetch(query=rows(), using=using, limit=25))
 
 
-def groups_and_matrices():
+def test_groups_and_matrices():
     for using in DISTANCES:
         query = rows()
         found, wanted = (
@@ -126,6 +126,3 @@ def groups_and_matrices():
         for pair in pairs:
             [best] = compare(pair.a, using, query_filter=few, limit=1)
             same((pair.b, round(pair.score, 4)), (best.id, round(best.score, 4)))
-
-
-run(load, nearest, examples, averages_join_rows, feedback, mmr, reranking, groups_and_matrices)

@@ -2,7 +2,8 @@
 import math
 
 import httpx
-from common import OVER_GRPC, URL, client, create, multi, run
+import pytest
+from common import OVER_GRPC, URL, client, create, multi
 from qdrant_client import grpc, models
 from statements import psql
 from tap import raises, same
@@ -20,7 +21,7 @@ def scores(query, **options):
     return [(hit.id, round(hit.score, 5)) for hit in client.query_points("small", query, **options).points]
 
 
-def every_form_of_update():
+def test_every_form_of_update():
     create("small", multi(2))
     upsert(1, [[1, 2], [3, 4]])
     upsert(2, [5, 6])
@@ -36,7 +37,7 @@ def every_form_of_update():
     same(psql("SELECT vector FROM qdrant.small WHERE id = '2'"), "[[1,0],[1,0],[1,0]]")
 
 
-def datatypes():
+def test_datatypes():
     vectors = {datatype: multi(2, "Dot", datatype=datatype) for datatype in ("float16", "uint8")}
     create("small", vectors | {"unit": multi(2, "Cosine"), "bytes": multi(2, "Cosine", datatype="uint8")})
     upsert(1, {"float16": [[2049, 1e9]], "uint8": [[-1, 2.9], [300, 7]], "unit": [[0, -4], [0, 0], [3, 0]]})
@@ -53,7 +54,7 @@ def datatypes():
     same(scores(summed, using="bytes"), [(2, 1.4), (3, 0)])
 
 
-def names_come_and_go():
+def test_names_come_and_go():
     create("small", {"dense": models.VectorParams(size=1, distance="Dot")})
     upsert(1, {"dense": [1]})
     for size in (2, 3):
@@ -66,7 +67,7 @@ def names_come_and_go():
         same(stored(), [{"dense": [1]}])
 
 
-def bad_input():
+def test_bad_input():
     raises(400, "has rows of 16001 dimensions; the limit is 16000", create, "small", multi(16_001))
     create(
         "small",
@@ -87,7 +88,7 @@ def bad_input():
     same(stored(), [])
 
 
-def the_largest():
+def test_the_largest():
     create("small", multi(1023))
     upsert(1, [[number % 7] * 1023 for number in range(1025)])
     same(psql("SELECT multivec_rows(vector) * multivec_dims(vector) FROM qdrant.small"), "1048575")
@@ -95,7 +96,7 @@ def the_largest():
     raises(400, "the limit is 1048575", scores, models.RecommendQuery(recommend={"positive": [1, [[1] * 1023]]}))
 
 
-def strict_mode():
+def test_strict_mode():
     limits = {"multivector_config": {"late": {"max_vectors": 2}}, "max_collection_vector_size_bytes": 8000}
     create(
         "small",
@@ -111,14 +112,8 @@ def strict_mode():
     raises(400, "Max vector storage size limit", upsert, 3, {"free": [[1, 2]]})
 
 
-def the_memory_report_counts_all_rows():
-    create("small", multi(10))
-    upsert(1, [[1] * 10] * 500)
-    [vector] = httpx.get(f"{URL}/collections/small/memory").json()["result"]["vectors"]
-    assert math.isclose(vector["storage"]["disk_bytes"], 20_000, rel_tol=0.01), vector
-
-
-def forms_that_only_grpc_has():
+@pytest.mark.only_if(OVER_GRPC)
+def test_forms_that_only_grpc_has():
     def send(**vector):
         point = grpc.PointStruct(id={"num": 1}, vectors={"vector": vector})
         client.grpc_points.Upsert(grpc.UpsertPoints(collection_name="small", wait=True, points=[point]))
@@ -134,12 +129,9 @@ def forms_that_only_grpc_has():
     same([list(row.data) for row in point.vectors.vector.multi_dense.vectors], [[1, 2], [3, 4]])
 
 
-run(
-    every_form_of_update,
-    datatypes,
-    names_come_and_go,
-    bad_input,
-    the_largest,
-    strict_mode,
-    forms_that_only_grpc_has if OVER_GRPC else the_memory_report_counts_all_rows,
-)
+@pytest.mark.only_if(not OVER_GRPC)
+def test_the_memory_report_counts_all_rows():
+    create("small", multi(10))
+    upsert(1, [[1] * 10] * 500)
+    [vector] = httpx.get(f"{URL}/collections/small/memory").json()["result"]["vectors"]
+    assert math.isclose(vector["storage"]["disk_bytes"], 20_000, rel_tol=0.01), vector

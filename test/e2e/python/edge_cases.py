@@ -1,8 +1,8 @@
 # edge_cases.py: unusual requests that must have the same outcome over REST and gRPC.
 #
-# usage: edge_cases.py URL [GRPC_PORT]
+# SIDECAR_URL names the server. With SIDECAR_GRPC_PORT, the cases use gRPC.
 
-import sys
+import os
 from concurrent.futures import ThreadPoolExecutor
 
 import grpc
@@ -11,10 +11,10 @@ from qdrant_client import models as m
 from qdrant_client.common.client_exceptions import ResourceExhaustedResponse
 from qdrant_client.grpc import SetPayloadPoints
 from qdrant_client.http.exceptions import UnexpectedResponse
-from tap import case, finish, raises, same
+from tap import raises, same
 
-client = connect(*sys.argv[1:])
-IS_GRPC = len(sys.argv) > 2
+client = connect(os.environ["SIDECAR_URL"], os.environ.get("SIDECAR_GRPC_PORT"))
+IS_GRPC = "SIDECAR_GRPC_PORT" in os.environ
 NAME = "edge_cases"
 DOT = m.VectorParams(size=2, distance="Dot")
 
@@ -50,7 +50,11 @@ def scores(query, **options):
     return {point.id: round(point.score, 5) for point in client.query_points(NAME, query, **options).points}
 
 
-def switching_an_alias_is_atomic():
+def teardown_module():
+    client.delete_collection(NAME)
+
+
+def test_switching_an_alias_is_atomic():
     create()
     point_at = m.CreateAliasOperation(create_alias=m.CreateAlias(collection_name=NAME, alias_name="live"))
     remove = m.DeleteAliasOperation(delete_alias=m.DeleteAlias(alias_name="live"))
@@ -65,7 +69,7 @@ def switching_an_alias_is_atomic():
     client.delete_collection("edge_other")
 
 
-def an_overwrite_needs_a_valid_key():
+def test_an_overwrite_needs_a_valid_key():
     def overwrite(key):
         operation = m.SetPayload(payload={"new": 1}, points=[0], key=key)
         if not IS_GRPC:
@@ -83,14 +87,14 @@ def an_overwrite_needs_a_valid_key():
     same(payloads(), [{"new": 1}])
 
 
-def the_last_of_equal_ids_counts():
+def test_the_last_of_equal_ids_counts():
     create([{"n": 0}])
     points = [m.PointStruct(id=i, vector=[1, 1], payload={"n": n}) for n in (1, 2) for i in (0, 1)]
     client.upsert(NAME, points, update_mode=m.UpdateMode.INSERT_ONLY)
     same(payloads(), [{"n": 0}, {"n": 2}])
 
 
-def points_that_lack_a_vector():
+def test_points_that_lack_a_vector():
     create(vectors={"a": DOT, "b": DOT})
     store({"a": [1, 1]}, {"a": [1, 2], "b": [1, 1]}, {"a": [2, 1]})
     client.delete_vectors(NAME, ["a", "a"], [1])
@@ -102,7 +106,7 @@ def points_that_lack_a_vector():
         raises(422, "must specify vectors", client.update_vectors, NAME, [m.PointVectors(id=0, vector=vector)])
 
 
-def lookup_from_must_exist():
+def test_lookup_from_must_exist():
     create([{}])
     nowhere, text = m.LookupLocation(collection="nowhere"), "Collection nowhere not found"
     raises(404, text, scores, [1.0, 1.0], lookup_from=nowhere)
@@ -110,7 +114,7 @@ def lookup_from_must_exist():
     raises(404, text, client.query_points_groups, NAME, "g", [1.0, 1.0], lookup_from=nowhere)
 
 
-def a_cosine_ignores_the_length():
+def test_a_cosine_ignores_the_length():
     vectors = [[3 * scale, -4 * scale] for scale in (1.0, 3e-5, 1e-38, 5e21, 8e37)]
     create(vectors=m.VectorParams(size=2, distance="Cosine"))
     store(*vectors, [0, 0])
@@ -118,13 +122,13 @@ def a_cosine_ignores_the_length():
         same(scores(vector), {0: 1, 1: 1, 2: 1, 3: 1, 4: 1, 5: 0})
 
 
-def float16_saturates():
+def test_float16_saturates():
     create(vectors=m.VectorParams(size=2, distance="Dot", datatype="float16"))
     store([70000, -1e30])
     same(client.retrieve(NAME, [0], with_vectors=True)[0].vector, [65504, -65504])
 
 
-def strict_mode_asks_for_the_right_indexes():
+def test_strict_mode_asks_for_the_right_indexes():
     create([{"n": 1, "tag": "odd"}])
     client.create_payload_index(NAME, "n", "integer")
     client.create_payload_index(NAME, "tag", "keyword")
@@ -145,7 +149,7 @@ def is_limited(request):
     return False
 
 
-def requests_have_their_costs():
+def test_requests_have_their_costs():
     one, fusion = [1.0, 1.0], m.FusionQuery(fusion="rrf")
     best = m.RecommendQuery(recommend=m.RecommendInput(positive=[one] * 4, negative=[one], strategy="best_score"))
     create([{"n": 1}] * 3 + [{"n": 2}])
@@ -160,7 +164,7 @@ def requests_have_their_costs():
             same(is_limited(request), tokens < cost, f"{limit} {tokens}")
 
 
-def the_indexing_threshold_decides_what_is_indexed():
+def test_the_indexing_threshold_decides_what_is_indexed():
     create(vectors=m.VectorParams(size=256, distance="Dot"))
     store(*[[1.0] * 256] * 20)
     same(client.get_collection(NAME).indexed_vectors_count, 0)
@@ -168,7 +172,7 @@ def the_indexing_threshold_decides_what_is_indexed():
     same(client.get_collection(NAME).indexed_vectors_count, 20)
 
 
-def a_formula_sees_what_an_index_holds():
+def test_a_formula_sees_what_an_index_holds():
     create([{"p": value} for value in (2.5, None, "n/a", [None, 3])])
     formula = m.FormulaQuery(formula="p", defaults={"p": 7})
     prefetch = m.Prefetch(query=[1.0, 1.0])
@@ -179,7 +183,7 @@ def a_formula_sees_what_an_index_holds():
     same(scores(formula, prefetch=prefetch), {0: 7, 1: 7, 2: 7, 3: 3})
 
 
-def an_integer_index_holds_a_repeated_value_once():
+def test_an_integer_index_holds_a_repeated_value_once():
     create([{"p": [3, 3.0]}])
     formula, prefetch = m.FormulaQuery(formula="p"), m.Prefetch(query=[1.0, 1.0])
     client.create_payload_index(NAME, "p", "integer")
@@ -188,7 +192,7 @@ def an_integer_index_holds_a_repeated_value_once():
     raises(400, "Value is not a number", scores, formula, prefetch=prefetch)
 
 
-def an_order_needs_its_index_after_an_empty_prefetch():
+def test_an_order_needs_its_index_after_an_empty_prefetch():
     create([{"p": 1}])
     order, nothing = m.OrderByQuery(order_by="p"), m.Prefetch(query=[1.0, 1.0], filter=where("p", value=2))
     raises(400, "No range index", scores, order, prefetch=nothing)
@@ -196,7 +200,7 @@ def an_order_needs_its_index_after_an_empty_prefetch():
     same(scores(order, prefetch=nothing), {})
 
 
-def a_threshold_cuts_before_the_offset():
+def test_a_threshold_cuts_before_the_offset():
     create(vectors=m.VectorParams(size=2, distance="Euclid"))
     store([0, 0], [2, 0])
     query = m.RecommendQuery(recommend=m.RecommendInput(positive=[[0.0, 0.0]], strategy="sum_scores"))
@@ -205,7 +209,7 @@ def a_threshold_cuts_before_the_offset():
     same(scores(query, score_threshold=-1, offset=1), {})
 
 
-def nul_is_a_character_like_others():
+def test_nul_is_a_character_like_others():
     texts = ["a", "a\0", "a\0\0b", "a\\u0000", "a\\\0", "a\ufdd0", "a\ufdd1", "a\ufdd1\ufdd2", "a\x01"]
     given, path = [{"k\0": text, "k\ufdd0": 1} for text in texts], '"k\0"'
     create(given, metadata={"m\0": texts})
@@ -228,7 +232,7 @@ def nul_is_a_character_like_others():
     same(client.get_collection(NAME).payload_schema, {})
 
 
-def nul_in_the_paths_of_updates():
+def test_nul_in_the_paths_of_updates():
     create([{"\0": {"x": 1}, "": 2}])
     client.set_payload(NAME, {"l\0": [{"n\0": 5}]}, [0], key='"\0"')
     client.delete_payload(NAME, ['"\0".x'], [0])
@@ -239,26 +243,3 @@ def nul_in_the_paths_of_updates():
     same(matching(m.Filter(must=[nested])), [0])
     same(client.scroll(NAME, order_by=path)[0][0].order_value, 5)
     same(scores(m.FormulaQuery(formula=path), prefetch=m.Prefetch(query=[1.0, 1.0])), {0: 5})
-
-
-for test in (
-    switching_an_alias_is_atomic,
-    an_overwrite_needs_a_valid_key,
-    the_last_of_equal_ids_counts,
-    points_that_lack_a_vector,
-    lookup_from_must_exist,
-    a_cosine_ignores_the_length,
-    float16_saturates,
-    strict_mode_asks_for_the_right_indexes,
-    requests_have_their_costs,
-    the_indexing_threshold_decides_what_is_indexed,
-    a_formula_sees_what_an_index_holds,
-    an_integer_index_holds_a_repeated_value_once,
-    an_order_needs_its_index_after_an_empty_prefetch,
-    a_threshold_cuts_before_the_offset,
-    nul_is_a_character_like_others,
-    nul_in_the_paths_of_updates,
-):
-    case(test.__name__.replace("_", " "), test)
-client.delete_collection(NAME)
-finish()

@@ -1,15 +1,15 @@
 # hybrid.py: sparse vectors, BM25 and hybrid search with the official Python client, unmodified.
 #
-# usage: hybrid.py URL [GRPC_PORT]      with a port, over gRPC
+# SIDECAR_URL names the server. With SIDECAR_GRPC_PORT, the cases use gRPC.
 
 import math
-import sys
+import os
 
 from clients import connect
 from qdrant_client import models
-from tap import case, finish, raises, same
+from tap import raises, same
 
-client = connect(*sys.argv[1:3])
+client = connect(os.environ["SIDECAR_URL"], os.environ.get("SIDECAR_GRPC_PORT"))
 NAME = "hybrid collection"
 LAST = 2**32 - 1
 TEXTS = ["A red fox", "Foxes hunt foxes", "Red wine, dry and old", "Blue sky"]
@@ -29,7 +29,11 @@ def point(number, text):
     return models.PointStruct(id=number, vector=vectors, payload={"shelf": number % 2})
 
 
-def create():
+def teardown_module():
+    client.delete_collection(NAME)
+
+
+def test_create():
     client.delete_collection(NAME)
     client.create_collection(
         NAME,
@@ -55,7 +59,7 @@ def stored(number):
     return client.retrieve(NAME, [number], with_vectors=True)[0].vector
 
 
-def sparse_search():
+def test_sparse_search():
     same(stored(2)["terms"], sparse({2: 1, LAST: 2}))
     same(hits(sparse({LAST: 2, 1: 5}), "terms", limit=3), [(4, 8), (1, 7), (3, 6)])
     same(hits(sparse({2: -1}), "terms"), [(2, -1)])
@@ -63,7 +67,7 @@ def sparse_search():
     same(ids(sparse({LAST: 1}), "terms", query_filter=odd), [3, 1])
 
 
-def text_search():
+def test_text_search():
     same(ids(document("red foxes"), "words"), [1, 2, 3])
     same(ids(document("the"), "words"), [])
     [(_, score)] = hits(document("sky sky"), "words")
@@ -71,7 +75,7 @@ def text_search():
     assert math.isclose(score, weight * math.log(1 + 3.5 / 1.5), rel_tol=1e-5), score
 
 
-def fusion_and_reranking():
+def test_fusion_and_reranking():
     words = models.Prefetch(query=document("fox"), using="words", limit=5)
     dense = models.Prefetch(query=[2.9, 1], using="dense", limit=2)
     same(ids(models.FusionQuery(fusion=models.Fusion.RRF), prefetch=[words, dense]), [2, 3, 1])
@@ -80,14 +84,14 @@ def fusion_and_reranking():
     same(ids(document("red foxes"), "words", prefetch=dense), [2, 3])
 
 
-def batches_and_groups():
+def test_batches_and_groups():
     requests = [models.QueryRequest(query=document(text), using="words") for text in ("wine", "sky")]
     same([[hit.id for hit in answer.points] for answer in client.query_batch_points(NAME, requests)], [[3], [4]])
     groups = client.query_points_groups(NAME, "shelf", document("red foxes"), using="words").groups
     same([[hit.id for hit in group.hits] for group in groups], [[1, 3], [2]])
 
 
-def every_write_takes_documents():
+def test_every_write_takes_documents():
     text = document("foo the foo hello foo", k=2, b=0.5, avg_len=2, unknown_option=True)
     client.upsert(NAME, models.Batch(ids=[5], vectors={"words": [text]}))
     client.update_vectors(NAME, [models.PointVectors(id=1, vector={"words": text})])
@@ -118,7 +122,7 @@ def queries_by_examples(good, bad):
     )
 
 
-def every_query_takes_documents():
+def test_every_query_takes_documents():
     client.upsert(NAME, [point(7, "foo foo hello")])
     by_text = queries_by_examples(document("foo foo"), document("Hello"))
     by_vector = queries_by_examples(sparse({FOO: 1}), sparse({HELLO: 1}))
@@ -128,7 +132,7 @@ def every_query_takes_documents():
         same(dict(hits(with_text, "words")), wanted, with_text)
 
 
-def errors():
+def test_errors():
     raises(400, "cannot be 1.5: it must be a number from 0 to 1", hits, document("fox", b=1.5), "words")
     raises(400, "klingon", hits, document("fox", language="klingon"), "words")
     raises(400, "sparse", hits, document("fox"), "dense")
@@ -137,24 +141,8 @@ def errors():
     same(client.retrieve(NAME, [8, 9]), [])
 
 
-def names_of_models():
+def test_names_of_models():
     client.cloud_inference = True  # or the client looks for other models on its own machine
     same(ids(models.Document(text="sky", model="BM25"), "words"), [4])
     raises(400, "is not configured", hits, models.Document(text="sky", model="Qdrant/bm42"), "words")
     raises(400, "takes only text", hits, models.Image(image="sky", model="Qdrant/bm25"), "words")
-
-
-for function in (
-    create,
-    sparse_search,
-    text_search,
-    fusion_and_reranking,
-    batches_and_groups,
-    every_write_takes_documents,
-    every_query_takes_documents,
-    errors,
-    names_of_models,
-):
-    case(function.__name__.replace("_", " "), function)
-client.delete_collection(NAME)
-finish()

@@ -1,19 +1,19 @@
 # raw_requests.py: requests that the pinned client cannot send, and answers that it hides:
 # the older calls, limits that are left out, exact JSON, metrics.
 #
-# usage: raw_requests.py URL GRPC_PORT
+# SIDECAR_URL and SIDECAR_GRPC_PORT name the server.
 
-import sys
+import os
 
 import grpc
 import httpx
 from qdrant_client import grpc as pb
-from tap import case, finish, same
+from tap import same
 
 NAME = "raw_requests"
 DOT = {"size": 2, "distance": "Dot"}
-http = httpx.Client(base_url=sys.argv[1], timeout=60)
-channel = grpc.insecure_channel(f"127.0.0.1:{sys.argv[2]}")
+http = httpx.Client(base_url=os.environ["SIDECAR_URL"], timeout=60)
+channel = grpc.insecure_channel(f"127.0.0.1:{os.environ['SIDECAR_GRPC_PORT']}")
 points = pb.PointsStub(channel)
 
 
@@ -29,7 +29,11 @@ def create(**settings):
     call("PUT", "", {"vectors": DOT, **settings})
 
 
-def strict_mode_checks_only_limits_that_are_named():
+def teardown_module():
+    call("DELETE")
+
+
+def test_strict_mode_checks_only_limits_that_are_named():
     create(strict_mode_config={"enabled": True, "max_query_limit": 5})
     call("PUT", "/index", {"field_name": "n", "field_schema": "integer"})
     for path, body, method, message in (
@@ -44,7 +48,7 @@ def strict_mode_checks_only_limits_that_are_named():
     call("POST", "/points/query", {}, 400, "Limit exceeded")
 
 
-def the_older_calls_keep_their_rules():
+def test_the_older_calls_keep_their_rules():
     create()
     call("PUT", "/points", {"points": [{"id": i, "vector": v} for i, v in enumerate(([1, 1], {}, [1, 2]))]})
     same([hit["id"] for hit in call("POST", "/points/recommend", {"positive": [0, 1], "limit": 5})], [2])
@@ -54,7 +58,7 @@ def the_older_calls_keep_their_rules():
     same([hit["score"] for hit in call("POST", "/points/query", {"query": {"context": None}})["points"]], [0, 0])
 
 
-def errors_have_the_status_and_text_of_qdrant():
+def test_errors_have_the_status_and_text_of_qdrant():
     create(strict_mode_config={"enabled": True, "search_max_batchsize": 1})
     call("POST", "/points/query/batch", {"searches": [{}, {}]}, 400, "search batch size")
     call("GET", "/points/abc", None, 400, r"Wrong input: Can not recognize \"abc\" as point id")
@@ -64,7 +68,7 @@ def errors_have_the_status_and_text_of_qdrant():
     call("PUT", "/index", useless, 422, "[field_schema.lookup: Validation error: the 'lookup' and")
 
 
-def the_info_shows_defaults_and_empty_values():
+def test_the_info_shows_defaults_and_empty_values():
     create(vectors={**DOT, "hnsw_config": {}}, metadata={"a": None}, hnsw_config={"inline_storage": True})
     schema = {"type": "text", "stopwords": {"custom": ["a"]}}
     call("PUT", "/index", {"field_name": "t", "field_schema": schema})
@@ -77,7 +81,7 @@ def the_info_shows_defaults_and_empty_values():
     same((info["config"]["metadata"], info.get("warnings")), ({}, None))
 
 
-def metrics_and_telemetry():
+def test_metrics_and_telemetry():
     create()
     call("PUT", "/points", {"points": [{"id": i, "vector": [1, 1], "payload": {"a": 1}} for i in range(3)]})
     call("GET", "/points/1")
@@ -97,15 +101,3 @@ def metrics_and_telemetry():
     assert telemetry["search_pool"]["high_io_threads"] >= 8
     (own,) = [one for one in telemetry["collections"]["collections"] if one["id"] == NAME]
     same(own["shards"][0]["local"]["update_queue"], {"length": 0, "op_num": 1})
-
-
-for test in (
-    strict_mode_checks_only_limits_that_are_named,
-    the_older_calls_keep_their_rules,
-    errors_have_the_status_and_text_of_qdrant,
-    the_info_shows_defaults_and_empty_values,
-    metrics_and_telemetry,
-):
-    case(test.__name__.replace("_", " "), test)
-call("DELETE")
-finish()

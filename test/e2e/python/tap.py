@@ -2,6 +2,7 @@
 # failed one its traceback as comments, and the end prints the plan.
 
 import os
+import re
 import sys
 import traceback
 
@@ -11,15 +12,19 @@ _failed = 0
 
 def case(name, function, *arguments):
     """Returns whether the case passed."""
-    global _count
     try:
         function(*arguments)
     except Exception:  # any failure of a case is reported and the next one runs
         fail(name, traceback.format_exc().splitlines())
         return False
+    succeed(name)
+    return True
+
+
+def succeed(name):
+    global _count
     _count += 1
     print(f"ok {_count} - {name}", flush=True)
-    return True
 
 
 def fail(name, details):
@@ -30,9 +35,16 @@ def fail(name, details):
 
 
 def skip(name, reason):
-    global _count
-    _count += 1
-    print(f"ok {_count} - {name} # SKIP {reason}", flush=True)
+    succeed(f"{name} # SKIP {reason}")
+
+
+def name_of(function):
+    return function.__name__.removeprefix("test_").replace("_", " ")
+
+
+def is_selected(name):
+    """Whether SCENES, a regular expression, matches. An underscore stands for a space too."""
+    return re.search(os.environ.get("SCENES", "").replace("_", "[_ ]"), name, re.IGNORECASE)
 
 
 def in_long_run(name):
@@ -43,9 +55,14 @@ def in_long_run(name):
     return is_long
 
 
-def finish():
+def print_plan():
+    """Returns whether all cases passed."""
     print(f"1..{_count}")
-    sys.exit(1 if _failed else 0)
+    return not _failed
+
+
+def finish():
+    sys.exit(0 if print_plan() else 1)
 
 
 def same(found, wanted, what=""):

@@ -1,4 +1,4 @@
-# bm25_cases.py URL GRPC_PORT: the scores of text queries beside those of Qdrant's engine, in random
+# bm25_cases.py: the scores of text queries beside those of Qdrant's engine, in random
 # cases, and the life of the index behind them.
 
 import os
@@ -9,6 +9,7 @@ import tempfile
 from pathlib import Path
 
 import httpx
+import pytest
 import qdrant_edge as edge
 import tap
 from clients import connect
@@ -17,7 +18,7 @@ from qdrant_client import models as m
 sys.path.append(str(Path(__file__).resolve().parents[2] / "compare" / "qdrant"))
 import edge_requests
 
-URL, GRPC_PORT = sys.argv[1:3]
+URL, GRPC_PORT = os.environ["SIDECAR_URL"], os.environ["SIDECAR_GRPC_PORT"]
 REST, GRPC = connect(URL), connect(URL, GRPC_PORT)
 NAME = "recent_bm25"
 DRAW = random.Random(int(os.environ.get("SEED", "43")))
@@ -118,7 +119,12 @@ def compare(shard, field):
     return len(ours)
 
 
-def as_the_engine(field, parameters):
+def teardown_module():
+    REST.delete_collection(NAME)
+
+
+@pytest.mark.parametrize(("field", "parameters"), list(INDEXES.values()), ids=list(INDEXES))
+def test_scores_are_the_engines(field, parameters):
     first, later = ({n: payload() for n in ids} for ids in (range(60), range(50, 80)))
     schema = {"type": "text", "scoring": True} | parameters
     create(first)
@@ -135,7 +141,7 @@ def as_the_engine(field, parameters):
         shard.close()
 
 
-def life_of_the_index():
+def test_the_index_follows_changes_snapshots_and_deletion():
     create({n: {"t": f"foxes number{n}"} for n in range(20)}, shards=2)
     REST.create_payload_index(NAME, "t", m.TextIndexParams(type="text", scoring=True))
     tap.same((scoring_indexes(), scores(REST, "fox")), (["t", "t"], {}))
@@ -155,7 +161,7 @@ def life_of_the_index():
     tap.same(scoring_indexes(), [], "after the deletion")
 
 
-def searches_use_the_index():
+def test_a_search_uses_the_index_of_its_field():
     create({n: {"t": f"word{n % 500} text", "u": f"word{n % 7}"} for n in range(3000)})
     for field in ("u", "t"):
         REST.create_payload_index(NAME, field, m.TextIndexParams(type="text", scoring=True))
@@ -169,7 +175,7 @@ def searches_use_the_index():
     tap.same((scans[0] != "0", scans[1]), (True, "0"), "scans of both indexes")
 
 
-def limits():
+def test_limits_are_refused():
     create({1: {"t": "a"}})
     REST.create_payload_index(NAME, "t", m.TextIndexParams(type="text", scoring=True))
     long = {"t": " ".join(map(str, range(66000)))}
@@ -186,12 +192,3 @@ def limits():
     tap.same(list(scores(REST, "a")), [1], "the upsert is undone")
     for client in (REST, GRPC):
         tap.raises(400, "more than 16000 tokens", scores, client, "a " * 16001)
-
-
-for title, index in INDEXES.items():
-    tap.case(f"scores are the engine's: {title}", as_the_engine, *index)
-tap.case("the index follows changes, snapshots and deletion", life_of_the_index)
-tap.case("a search uses the index of its field", searches_use_the_index)
-tap.case("limits are refused", limits)
-REST.delete_collection(NAME)
-tap.finish()

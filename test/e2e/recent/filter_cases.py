@@ -1,7 +1,7 @@
 # filter_cases.py: text without an index, substrings, the tokenizer `code` and nested indexes,
 # over REST and gRPC, beside Qdrant's engine.
 #
-# usage: filter_cases.py URL GRPC_PORT
+# SIDECAR_URL and SIDECAR_GRPC_PORT name the server.
 import os
 import random
 import sys
@@ -10,10 +10,11 @@ from array import array
 from contextlib import contextmanager
 from pathlib import Path
 
+import pytest
 import qdrant_edge as edge
 from clients import connect
 from qdrant_client import models
-from tap import case, finish, raises, same
+from tap import raises, same
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "compare" / "qdrant"))
 import edge_requests
@@ -31,6 +32,8 @@ INDEX_TYPES = {
     "geo": models.GeoIndexParams,
     "text": models.TextIndexParams,
 }
+REST = connect(os.environ["SIDECAR_URL"])
+GRPC = connect(os.environ["SIDECAR_URL"], os.environ["SIDECAR_GRPC_PORT"])
 
 
 def match(key, **test):
@@ -82,7 +85,12 @@ def points(client, payloads, indexes):
             client.delete_collection(NAME)
 
 
-def words_and_substrings(client):
+@pytest.fixture(scope="session", params=["REST", "gRPC"])
+def client(request):
+    return REST if request.param == "REST" else GRPC
+
+
+def test_words_and_substrings_with_each_index(client):
     payloads = [{"t": text} for text in ("goodness", "Good, cheap!", ["good", "cheap"], "cheap_good", 7)]
     for kind in (None, "keyword", "uuid", "text"):
         index = {"type": kind, "phrase_matching": True} if kind == "text" else {"type": kind}
@@ -98,12 +106,7 @@ def words_and_substrings(client):
             same(both.agree(match("t", substring="7")), [])
 
 
-def null_in_an_array(client):
-    with points(client, [{"d": value} for value in (None, [1, None], [[None]], [])], {}) as both:
-        same(both.agree({"is_null": {"key": "d"}}), [1, 2])
-
-
-def substring_in_strict_mode(client):
+def test_in_strict_mode_a_substring_needs_a_keyword_index(client):
     with points(client, [{"k": "a\0b", "t": "good"}], {"k": {"type": "keyword"}, "t": {"type": "text"}}) as both:
         strict = models.StrictModeConfig(enabled=True, unindexed_filtering_retrieve=False)
         client.update_collection(NAME, strict_mode_config=strict)
@@ -111,7 +114,7 @@ def substring_in_strict_mode(client):
         raises(400, "[keyword]", both.ours, match("t", substring="oo"))
 
 
-def code_example(client):
+def test_names_in_code_are_found_by_their_parts(client):
     payloads = [{"t": text} for text in ("getUserName", "get_user_name", "username", "call getUserName now")]
     with points(client, payloads, {"t": {"type": "text", "tokenizer": "code", "phrase_matching": True}}) as both:
         same(both.agree(match("t", text="userName")), [1, 2, 4])
@@ -120,6 +123,43 @@ def code_example(client):
         same(both.agree(match("t", phrase="call get")), [4])
         same(both.agree(match("t", phrase="name now")), [4])
         same(both.agree(match("t", phrase="call getusername")), [])
+
+
+def test_nested_indexes_change_some_answers(client):
+    table = [
+        ([match("o[].c", value="red"), {"key": "o[].p", "range": {"gte": 10}}], [1, 2], [1, 2], [1, 2]),
+        ([nested(match("c", value="red"), {"key": "p", "range": {"gte": 10}})], [2], [2], [2]),
+        ([NO_PRICE], [3, 4], [3, 4], [2]),
+        ([{"must_not": [NO_PRICE]}], [1, 2], [1, 2], [1, 3, 4]),
+        ([{"key": "o[].p", "is_null": False}], [1, 2, 3, 4], [1, 2, 3, 4], [1, 2]),
+        ([match("o[].t", text="red den")], [2], [1, 2], [2]),
+    ]
+    for column, indexes in enumerate(({}, offer_indexes(), offer_indexes(nested="o"))):
+        with points(client, OFFERS, indexes) as both:
+            for conditions, *wanted in table:
+                same(both.agree(*conditions), wanted[column])
+
+
+def test_so_they_do_for_counts_facets_searches_and_writes(client):
+    with points(client, OFFERS, offer_indexes(nested="o")) as both:
+        same({index.points for index in client.get_collection(NAME).payload_schema.values()}, {2})
+        same([(hit.value, hit.count) for hit in client.facet(NAME, "o[].c").hits], [("red", 2), ("blue", 1)])
+        same([(hit.value, hit.count) for hit in client.facet(NAME, "o[].c", must(NO_PRICE)).hits], [("red", 1)])
+        first = client.scroll(NAME, order_by="o[].p", limit=1)[0][0]
+        same((first.id, first.order_value), (1, 5))
+        same(client.count(NAME, must(NO_PRICE)).count, 1)
+        same([point.id for point in client.query_points(NAME, [1], query_filter=must(NO_PRICE)).points], [2])
+        client.set_payload(NAME, {"mark": True}, must(NO_PRICE))
+        same(both.ours(match("mark", value=True)), [2])
+        client.delete(NAME, must(NO_PRICE))
+        same(both.ours(), [1, 3, 4])
+        client.create_payload_index(NAME, "o[].p", "integer")
+        same(both.ours(NO_PRICE), [3, 4], "an ordinary index in its place")
+
+
+def test_without_an_index_too_an_array_with_a_null_is_null():
+    with points(REST, [{"d": value} for value in (None, [1, None], [[None]], [])], {}) as both:
+        same(both.agree({"is_null": {"key": "d"}}), [1, 2])
 
 
 def random_code(chance, length):
@@ -139,12 +179,12 @@ def random_code_options(chance):
     return {"tokenizer": "code"} | {name: value for name, value in options.items() if chance.random() < 0.3}
 
 
-def random_code_filters(client):
+def test_random_filters_on_code():
     chance = random.Random(SEED)
     for _ in range(TEXTS // 200):
         texts = [random_code(chance, 10) for _ in range(150)]
         index = {"type": "text", "phrase_matching": True} | random_code_options(chance)
-        with points(client, [{"t": text} for text in texts], {"t": index}) as both:
+        with points(REST, [{"t": text} for text in texts], {"t": index}) as both:
             for text in chance.sample(texts, 20):
                 query = text[chance.randrange(3) :]
                 for kind in ("text", "text_any", "phrase"):
@@ -157,16 +197,16 @@ def their_bm25(options):
     return edge.Bm25(edge.Bm25Config(**given))
 
 
-def random_code_vectors(client):
+def test_bm25_vectors_of_random_code():
     chance = random.Random(SEED)
     given = [(random_code(chance, 20), random_code_options(chance)) for _ in range(TEXTS)]
     documents = [models.Document(text=text, model="Qdrant/bm25", options=options) for text, options in given]
-    client.create_collection(NAME, {}, sparse_vectors_config={"words": models.SparseVectorParams()})
+    REST.create_collection(NAME, {}, sparse_vectors_config={"words": models.SparseVectorParams()})
     try:
-        api = client.http  # The client itself would compute the vectors.
+        api = REST.http  # The client itself would compute the vectors.
         batch = models.Batch(ids=list(range(TEXTS)), vectors={"words": documents})
         api.points_api.upsert_points(NAME, wait=True, point_insert_operations=models.PointsBatch(batch=batch))
-        for (text, options), point in zip(given, client.scroll(NAME, limit=TEXTS, with_vectors=True)[0], strict=True):
+        for (text, options), point in zip(given, REST.scroll(NAME, limit=TEXTS, with_vectors=True)[0], strict=True):
             wanted, found = their_bm25(options).embed_document(text), point.vector["words"]
             same((found.indices, list(array("f", found.values))), (wanted.indices, wanted.values), (text, options))
         for document in documents[:30]:
@@ -175,7 +215,7 @@ def random_code_vectors(client):
             asked = (models.QueryRequest(query=models.NearestQuery(nearest=query), using="words") for query in queries)
             same(*(api.search_api.query_points(NAME, query_request=request).result for request in asked), document)
     finally:
-        client.delete_collection(NAME)
+        REST.delete_collection(NAME)
 
 
 OFFERS = [
@@ -190,38 +230,6 @@ NO_PRICE = {"is_empty": {"key": "o[].p"}}
 def offer_indexes(**parameters):
     kinds = {"c": "keyword", "p": "integer", "t": "text"}
     return {f"o[].{key}": {"type": kind, **parameters} for key, kind in kinds.items()}
-
-
-def nested_example(client):
-    table = [
-        ([match("o[].c", value="red"), {"key": "o[].p", "range": {"gte": 10}}], [1, 2], [1, 2], [1, 2]),
-        ([nested(match("c", value="red"), {"key": "p", "range": {"gte": 10}})], [2], [2], [2]),
-        ([NO_PRICE], [3, 4], [3, 4], [2]),
-        ([{"must_not": [NO_PRICE]}], [1, 2], [1, 2], [1, 3, 4]),
-        ([{"key": "o[].p", "is_null": False}], [1, 2, 3, 4], [1, 2, 3, 4], [1, 2]),
-        ([match("o[].t", text="red den")], [2], [1, 2], [2]),
-    ]
-    for column, indexes in enumerate(({}, offer_indexes(), offer_indexes(nested="o"))):
-        with points(client, OFFERS, indexes) as both:
-            for conditions, *wanted in table:
-                same(both.agree(*conditions), wanted[column])
-
-
-def nested_reads_and_writes(client):
-    with points(client, OFFERS, offer_indexes(nested="o")) as both:
-        same({index.points for index in client.get_collection(NAME).payload_schema.values()}, {2})
-        same([(hit.value, hit.count) for hit in client.facet(NAME, "o[].c").hits], [("red", 2), ("blue", 1)])
-        same([(hit.value, hit.count) for hit in client.facet(NAME, "o[].c", must(NO_PRICE)).hits], [("red", 1)])
-        first = client.scroll(NAME, order_by="o[].p", limit=1)[0][0]
-        same((first.id, first.order_value), (1, 5))
-        same(client.count(NAME, must(NO_PRICE)).count, 1)
-        same([point.id for point in client.query_points(NAME, [1], query_filter=must(NO_PRICE)).points], [2])
-        client.set_payload(NAME, {"mark": True}, must(NO_PRICE))
-        same(both.ours(match("mark", value=True)), [2])
-        client.delete(NAME, must(NO_PRICE))
-        same(both.ours(), [1, 3, 4])
-        client.create_payload_index(NAME, "o[].p", "integer")
-        same(both.ours(NO_PRICE), [3, 4], "an ordinary index in its place")
 
 
 UUIDS = [f"550e8400-e29b-41d4-a716-44665544000{digit}" for digit in range(3)]
@@ -265,31 +273,13 @@ def random_condition(chance, above):
     return chance.choice([{flag: {"key": above + kind}}, {"key": above + kind, flag: chance.random() < 0.5}])
 
 
-def random_nested(client):
+def test_random_conditions_on_nested_indexes_of_all_kinds():
     chance = random.Random(SEED)
     payloads = [{"o": [random_element(chance) for _ in range(chance.choice([0, 1, 2, 3, 10]))]} for _ in range(150)]
     indexes = {f"o[].{kind}": {"type": kind, "nested": "o"} for kind in VALUES}
     indexes["o[].text"]["phrase_matching"] = True
-    with points(client, [*payloads, {}, {"o": {"bool": True}}], indexes) as both:
+    with points(REST, [*payloads, {}, {"o": {"bool": True}}], indexes) as both:
         for _ in range(60):
             both.agree(random_condition(chance, "o[]."))
             inner = [random_condition(chance, "") for _ in range(chance.randint(1, 3))]
             both.agree(nested(*inner, clause=chance.choice(["must", "must", "should", "must_not"])))
-
-
-def main(url, grpc_port):
-    rest = connect(url)
-    for api, client in (("REST", rest), ("gRPC", connect(url, grpc_port))):
-        case(f"{api}: words and substrings, with each index", words_and_substrings, client)
-        case(f"{api}: in strict mode a substring needs a keyword index", substring_in_strict_mode, client)
-        case(f"{api}: names in code are found by their parts", code_example, client)
-        case(f"{api}: nested indexes change some answers", nested_example, client)
-        case(f"{api}: so they do for counts, facets, searches and writes", nested_reads_and_writes, client)
-    case("without an index, too, an array with a null is null", null_in_an_array, rest)
-    case("random filters on code", random_code_filters, rest)
-    case("BM25 vectors of random code", random_code_vectors, rest)
-    case("random conditions on nested indexes of all kinds", random_nested, rest)
-    finish()
-
-
-main(*sys.argv[1:])

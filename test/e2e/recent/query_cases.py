@@ -1,19 +1,19 @@
-# query_cases.py URL GRPC_PORT: the queries of Qdrant 1.20 and 1.21, over REST and gRPC. Where the
+# query_cases.py: the queries of Qdrant 1.20 and 1.21, over REST and gRPC. Where the
 # client's local mode has a feature, it must give the same answers.
 
-import itertools
+import os
 import random
-import sys
 
 import grpc
 import httpx
+import pytest
 import tap
 from clients import connect
 from qdrant_client import QdrantClient
 from qdrant_client import grpc as pb
 from qdrant_client import models as m
 
-URL, GRPC_PORT = sys.argv[1:3]
+URL, GRPC_PORT = os.environ["SIDECAR_URL"], os.environ["SIDECAR_GRPC_PORT"]
 REST, GRPC, LOCAL = connect(URL), connect(URL, GRPC_PORT), QdrantClient(":memory:")
 NAME, TENANTS = "recent_queries", "recent_tenants"
 
@@ -75,10 +75,28 @@ def refused(client, part, status=400, **body):
     tap.raises(status, part, query, client, **body)
 
 
+def setup_module():
+    fill(LOCAL)
+    fill(REST)
+    REST.create_payload_index(NAME, "n", "integer")
+    REST.create_payload_index(NAME, "plain", "text")
+    fill_tenants()
+
+
+def teardown_module():
+    for name in (NAME, TENANTS):
+        REST.delete_collection(name)
+
+
+@pytest.fixture(scope="session", params=["REST", "gRPC"])
+def client(request):
+    return REST if request.param == "REST" else GRPC
+
+
 # ---- text ----
 
 
-def text_queries(client):
+def test_text_queries(client):
     tap.same(scores(as_local(client, **RED_FOX)), {1: 1.6451, 2: 0.8950, 3: 0.8277})
     for bm25 in ({}, {"k": 2, "b": 0}, {"k": 0}, {"b": 1}):
         as_local(client, query={"text": {"query": "red fox", "scoring": {"bm25": bm25}}}, using="t")
@@ -93,7 +111,7 @@ def text_queries(client):
     tap.same(scores(query(client, **RED_FOX, params=corpus)), {1: 1.0137, 2: 0.2292, 3: 0.8026})
 
 
-def text_in_other_places(client):
+def test_text_queries_with_prefetches_in_batches_and_in_groups(client):
     tap.same(scores(as_local(client, **RED_FOX, prefetch=BY_ID)), {3: 0.8277}, "over a prefetch")
     tap.same(as_local(client, **RED_FOX, prefetch=BY_ID | {"filter": equal("n", 0)}), [])
     tap.same([p.id for p in as_local(client, **ALL, prefetch=RED_FOX)], [3, 2, 1], "as a prefetch")
@@ -103,7 +121,7 @@ def text_in_other_places(client):
         tap.same([(group.id, [hit.id for hit in group.hits]) for group in groups], [(1, [1, 3]), (0, [2])])
 
 
-def text_refusals(client):
+def test_wrong_text_queries(client):
     text = {"query": {"text": "fox"}}
     refused(client, "A text query needs `using`", **text)
     for field in ("none", "t[]", "v"):
@@ -117,13 +135,6 @@ def text_refusals(client):
         ({"b": -0.1}, "got -0.1"),
     ):
         refused(client, part, query={"text": {"query": "fox", "scoring": {"bm25": bm25}}}, using="t")
-
-
-def numbers_that_only_grpc_has():
-    for bad in (float("inf"), float("nan")):
-        for bm25 in ({"k": bad}, {"b": bad}):
-            refused(GRPC, "must be finite", query={"text": {"query": "fox", "scoring": {"bm25": bm25}}}, using="t")
-        refused(GRPC, "must be finite", query={"dbsf": {"weights": [bad]}}, prefetch=BY_ID)
 
 
 # ---- formulas and fusion ----
@@ -141,7 +152,7 @@ def random_expression(draw, depth):
     return {"acosh": {"max": [*operands, 1.5]}} if kind == "acosh" else {kind: operands}
 
 
-def new_functions(client):
+def test_max_min_and_acosh(client):
     tap.same(scores(as_local(client, **formula({"acosh": "n"})))[3], 1.7627)
     tap.same(
         scores(as_local(client, **formula({"min": [{"max": ["n", 3]}, 5]}))), {1: 3, 2: 3, 3: 3, 4: 4, 5: 5, 6: 5, 7: 5}
@@ -155,7 +166,7 @@ def new_functions(client):
         refused(client, "No value found", **formula({kind: [1, "missing"]}))
 
 
-def nearest_place(client):
+def test_the_distance_to_the_nearest_of_several_places(client):
     def distance(to, **defaults):
         return formula({"geo_distance": {"origin": place(0), "to": to}}, **defaults)
 
@@ -165,7 +176,7 @@ def nearest_place(client):
     refused(client, "Value is not a geo point", **distance("mixed"))
 
 
-def weighted_dbsf(client):
+def test_dbsf_with_weights(client):
     for weights, wanted in (
         (None, [0.6919, 0.4164, 0.6809, 0.7108]),
         ([2, 1], [1.3838, 0.8328, 1.0726, 0.7108]),
@@ -177,7 +188,7 @@ def weighted_dbsf(client):
     tap.same(query(client, **DBSF), query(client, **DBSF | {"query": {"fusion": "dbsf"}}))
 
 
-def dbsf_refusals(client):
+def test_wrong_weights_of_dbsf(client):
     def weighted(*weights):
         return {"query": {"dbsf": {"weights": weights}}, "prefetch": [ALL, ALL]}
 
@@ -193,7 +204,7 @@ def dbsf_refusals(client):
 # ---- with_prefetch_scores ----
 
 
-def prefetch_scores(client):
+def test_scores_of_prefetches(client):
     found = {p.id: tree(p.prefetch) for p in as_local(client, **DBSF, with_prefetch_scores=True)}
     tap.same((found[3], found[7]), ([(0.8277, None), (3, None)], [None, (7, None)]))
     answers = batch(client, [DBSF | {"with_prefetch_scores": wish} for wish in (True, False, None)])
@@ -201,7 +212,7 @@ def prefetch_scores(client):
     tap.same(as_local(client, **ALL, with_prefetch_scores=True)[0].prefetch, None, "without prefetches")
 
 
-def prefetch_scores_of_a_tree(client):
+def test_scores_of_nested_prefetches_and_prefetches_without_scores(client):
     zero = {"query": [0.0], "using": "v"}
     inner = {"query": {"formula": {"neg": "$score"}}, "prefetch": [BY_ID, {"limit": 2}], "limit": 4}
     for root in (ALL, {"query": {"formula": "n"}}):
@@ -218,7 +229,7 @@ def failures(answers):
     return [(len(a.points), a.error and (a.error.code.value, a.error.point_id)) for a in answers]
 
 
-def one_query_fails(client):
+def test_one_query_of_a_batch_fails(client):
     uuid = "550e8400-e29b-41d4-a716-446655440000"
     bodies = [
         {"query": 99, "using": "v"},
@@ -239,7 +250,7 @@ def one_query_fails(client):
         tap.raises(404, "No point with id 99", batch, client, bodies[:2], on_error=mode)
 
 
-def more_errors_of_one_query(client):
+def test_errors_of_vectors_formulas_and_lookups_stay_with_their_query(client):
     """Local mode fails the whole batch for these, though the query alone is at fault."""
     bodies = [
         {"query": [1.0, 2.0], "using": "v"},
@@ -257,7 +268,7 @@ def more_errors_of_one_query(client):
 # ---- max_sparse_dims ----
 
 
-def sparse_dimensions(client):
+def test_max_sparse_dims(client):
     """Local mode ignores the parameter, so it gets the query that should remain."""
     weights = {1: 0.5, 2: -3, 3: 2, 4: 2, 5: 1}
 
@@ -314,7 +325,7 @@ def reads_by_filter(client, body):
     ]
 
 
-def reads_need_a_tenant(client):
+def test_each_read_by_filter_needs_a_tenant(client):
     for read in reads_by_filter(client, None):
         tap.raises(400, NO_TENANT, read)
     for body in (equal("tenant", "a"), {"must": [{"key": '"tenant"', "match": {"any": ["a", "b"]}}]}):
@@ -325,7 +336,7 @@ def reads_need_a_tenant(client):
     client.set_payload(TENANTS, {"seen": True}, m.Filter(**equal("kind", "k")))
 
 
-def filters_that_name_no_tenant(client):
+def test_filters_that_could_match_other_tenants_are_refused(client):
     own = equal("tenant", "a")["must"][0]
     for body in (
         equal("kind", "k"),
@@ -344,7 +355,7 @@ def filters_that_name_no_tenant(client):
         tap.raises(400, NO_TENANT, client.count, TENANTS, message if client is GRPC else m.Filter(must=[own | test]))
 
 
-def prefetches_need_a_tenant(client):
+def test_prefetches_and_the_corpus_need_a_tenant(client):
     own, free = {"query": [1.0], "filter": equal("tenant", "a")}, {"query": [1.0]}
     wider = free | {"filter": {"should": equal("tenant", "b")["must"] + equal("kind", "k")["must"]}}
     rrf = {"query": {"fusion": "rrf"}}
@@ -364,7 +375,14 @@ def prefetches_need_a_tenant(client):
         refused(client, "`params.idf.corpus`", name=TENANTS, **body)
 
 
-def older_rest_routes():
+def test_grpc_parameters_that_are_not_finite():
+    for bad in (float("inf"), float("nan")):
+        for bm25 in ({"k": bad}, {"b": bad}):
+            refused(GRPC, "must be finite", query={"text": {"query": "fox", "scoring": {"bm25": bm25}}}, using="t")
+        refused(GRPC, "must be finite", query={"dbsf": {"weights": [bad]}}, prefetch=BY_ID)
+
+
+def test_rest_the_older_routes_need_a_tenant():
     searches = {"search": {"vector": [1]}, "recommend": {"positive": [0]}, "discover": {"target": 0, "context": []}}
     for where, status in ((None, 400), (equal("tenant", "a"), 200)):
         requests = [("shards/0/points/scroll", {"filter": where}), ("shards/0/points/count", {"filter": where})]
@@ -378,7 +396,7 @@ def older_rest_routes():
             tap.same((answer.status_code, NO_TENANT in answer.text), (status, status == 400), f"{path} {answer.text}")
 
 
-def older_grpc_methods():
+def test_grpc_the_older_methods_need_a_tenant():
     with grpc.insecure_channel(f"127.0.0.1:{GRPC_PORT}") as channel:
         points, common = pb.PointsStub(channel), {"collection_name": TENANTS, "limit": 3}
         search = pb.SearchPoints(vector=[1], **common)
@@ -392,13 +410,13 @@ def older_grpc_methods():
             tap.raises(400, NO_TENANT, method, request)
 
 
-def turning_the_tenant_rule_off():
+def test_the_tenant_rule_can_be_turned_off():
     for limits in ({"enabled": False}, {"enabled": True, "require_tenant_filter": False}):
         set_strict(**limits)
         tap.same(REST.count(TENANTS).count, 6, limits)
 
 
-def limits_of_text_queries():
+def test_strict_mode_limits_text_queries():
     set_strict(max_query_limit=4, unindexed_filtering_retrieve=False)
     refused(REST, "Limit exceeded 10 > 4", name=TENANTS, **RED_FOX)
     refused(REST, "Index required", name=TENANTS, **RED_FOX, limit=4, params={"idf": {"corpus": equal("seen", True)}})
@@ -406,42 +424,3 @@ def limits_of_text_queries():
     body = RED_FOX | {"limit": 4, "filter": equal("kind", "k")}  # two tokens
     statuses = [httpx.post(f"{URL}/collections/{TENANTS}/points/query", json=body).status_code for _ in range(2)]
     tap.same(statuses, [200, 429])
-
-
-def main():
-    fill(LOCAL)
-    fill(REST)
-    REST.create_payload_index(NAME, "n", "integer")
-    REST.create_payload_index(NAME, "plain", "text")
-    fill_tenants()
-    cases = {
-        "text queries": text_queries,
-        "text queries with prefetches, in batches and in groups": text_in_other_places,
-        "wrong text queries": text_refusals,
-        "max, min and acosh": new_functions,
-        "the distance to the nearest of several places": nearest_place,
-        "DBSF with weights": weighted_dbsf,
-        "wrong weights of DBSF": dbsf_refusals,
-        "scores of prefetches": prefetch_scores,
-        "scores of nested prefetches, and prefetches without scores": prefetch_scores_of_a_tree,
-        "one query of a batch fails": one_query_fails,
-        "errors of vectors, formulas and lookups stay with their query": more_errors_of_one_query,
-        "max_sparse_dims": sparse_dimensions,
-        "each read by filter needs a tenant": reads_need_a_tenant,
-        "filters that could match other tenants are refused": filters_that_name_no_tenant,
-        "prefetches and the corpus need a tenant": prefetches_need_a_tenant,
-    }
-    for (api, client), (name, function) in itertools.product((("REST", REST), ("gRPC", GRPC)), cases.items()):
-        tap.case(f"{api}: {name}", function, client)
-    tap.case("gRPC: parameters that are not finite", numbers_that_only_grpc_has)
-    tap.case("REST: the older routes need a tenant", older_rest_routes)
-    tap.case("gRPC: the older methods need a tenant", older_grpc_methods)
-    tap.case("the tenant rule can be turned off", turning_the_tenant_rule_off)
-    tap.case("strict mode limits text queries", limits_of_text_queries)
-    for name in (NAME, TENANTS):
-        REST.delete_collection(name)
-    tap.finish()
-
-
-if __name__ == "__main__":
-    main()

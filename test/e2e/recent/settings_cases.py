@@ -1,7 +1,7 @@
 # settings_cases.py: new settings of collections and indexes, new routes, older clients, the log of
 # unknown fields, and the list of what a client has and we lack.
 #
-# usage: settings_cases.py URL GRPC_PORT
+# SIDECAR_URL and SIDECAR_GRPC_PORT name the server.
 
 import os
 import shutil
@@ -13,18 +13,19 @@ from pathlib import Path
 
 import httpx
 import numpy
+import pytest
 import qdrant_edge as edge
 from clients import connect
 from qdrant_client import grpc as pb
 from qdrant_client import models
-from tap import case, finish, raises, same
+from tap import raises, same
 from waiting import wait_until
 
 NAME = "settings"
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 DOT = models.VectorParams(size=2, distance="Dot")
-url, grpc_port = sys.argv[1:]
+url, grpc_port = os.environ["SIDECAR_URL"], os.environ["SIDECAR_GRPC_PORT"]
 rest, grpc = connect(url), connect(url, grpc_port)
 http = httpx.Client(base_url=url, timeout=60)
 
@@ -76,7 +77,16 @@ def change_hnsw(client, **given):
     return info().config.hnsw_config.ef_construct
 
 
-def settings_are_shown_and_changed(client):
+def teardown_module():
+    rest.delete_collection(NAME)
+
+
+@pytest.fixture(params=["REST", "gRPC"])
+def client(request):
+    return rest if request.param == "REST" else grpc
+
+
+def test_settings_are_shown_and_changed(client):
     create(client, **new_settings())
     config = info().config
     same((config.hnsw_config.indexing_effort, config.hnsw_config.indexing_algorithm), ("high", "hnsw"))
@@ -93,7 +103,7 @@ def settings_are_shown_and_changed(client):
     assert abs(datetime.now(UTC) - info().created_at) < timedelta(minutes=10)
 
 
-def the_effort_chooses_ef_construct_until_that_is_set(client):
+def test_the_effort_chooses_ef_construct_until_that_is_set(client):
     create(client)
     for effort, wanted in {"low": 64, "medium": 100, "xhigh": 400, "high": 200}.items():
         same(change_hnsw(client, indexing_effort=effort), wanted, effort)
@@ -105,7 +115,7 @@ def the_effort_chooses_ef_construct_until_that_is_set(client):
         assert f"ef_construction='{ef}'" in index_definitions(), index_definitions()
 
 
-def turbo_types_hold_large_values_as_the_engine_does(client):
+def test_turbo_types_hold_large_values_as_the_engine_does(client):
     vector = (numpy.random.default_rng(1).normal(size=128) * 1e6).astype(numpy.float32)
     for datatype, tolerance in {"turbo4": 0.2, "turbo8": 2e-2, "turbo16": 1e-4}.items():
         params = models.VectorParams(size=128, distance="Dot", datatype=datatype)
@@ -132,7 +142,7 @@ def in_the_engine(datatype, vector):
     return numpy.array(found)
 
 
-def turbo_quantization_has_eight_bits(client):
+def test_turbo_quantization_has_eight_bits(client):
     quantization = models.TurboQuantization(turbo=models.TurboQuantQuantizationConfig(bits="bits8"))
     vectors = numpy.random.default_rng(2).normal(size=(200, 64)).tolist()
     create(
@@ -147,27 +157,7 @@ def turbo_quantization_has_eight_bits(client):
     same(client.query_points(NAME, vectors[7], limit=1).points[0].id, 7)
 
 
-def every_quantization_keeps_the_default_format_at_real_sizes():
-    kinds = [
-        ({"scalar": {"type": "int8"}}, "scalar"),
-        ({"product": {"compression": "x16"}}, "product"),
-        *(({"binary": {"encoding": name}}, "binary") for name in ("one_bit", "one_and_half_bits", "two_bits")),
-        ({"turbo": {}}, "rabitq"),
-        *(({"turbo": {"bits": f"bits{bits}"}}, "rabitq") for bits in ("1", "1_5", "2", "4", "8")),
-    ]
-    sizes = (128, 384, 768, 1536, 3072)
-    for quantization, codes in kinds:
-        vectors = {str(size): models.VectorParams(size=size, distance="Cosine") for size in sizes}
-        create(rest, vectors, quantization_config=quantization, optimizers_config={"indexing_threshold": 1})
-        formats = sql(f"""
-            SELECT dims, layout, quantization, exact
-            FROM qdrant_storage.collections JOIN pg_indexes ON tablename = 'c' || number || '_s0',
-                hnsw_stats(CASE WHEN indexdef ~ 'USING hnsw' THEN schemaname || '.' || indexname END)
-            WHERE name = '{NAME}' AND dims > 0 ORDER BY dims""")
-        same(formats.split(), [f"{size}|compact|{codes}|int16" for size in sizes], str(quantization))
-
-
-def sparse_vectors_have_no_turbo_type(client):
+def test_sparse_vectors_have_no_turbo_type(client):
     sparse = {"s": models.SparseVectorParams(index=models.SparseIndexParams(datatype="turbo8"))}
     raises(400, "datatype", create, client, sparse_vectors_config=sparse)
 
@@ -176,7 +166,7 @@ def index_params(kind, **given):
     return getattr(models, f"{kind.title()}IndexParams")(type=kind, **given)
 
 
-def every_index_can_be_nested(client):
+def test_every_index_can_be_nested(client):
     create(client)
     kinds = [kind.value for kind in models.PayloadSchemaType]
     for kind in kinds:
@@ -185,7 +175,7 @@ def every_index_can_be_nested(client):
     same([index.params.nested for index in info().payload_schema.values()], ["a.o[]"] * 8)
 
 
-def nested_is_checked_as_the_engine_does(client):
+def test_nested_is_checked_as_the_engine_does(client):
     create(client)
     fields = ("o", "o[]", "o.p", "o[0].p", "o[][].p", "x[].p", "o[].p", "o[].q[].p", '"o"[].p')
     pairs = [(field, "o") for field in fields] + [("o[].p", "o[]"), ("a[].o[].p", "a[].o"), ("a[0].o[].p", "a[0].o")]
@@ -210,7 +200,7 @@ def nested_is_checked_as_the_engine_does(client):
     )
 
 
-def a_change_of_scoring_or_nested_rebuilds_the_index(client):
+def test_a_change_of_scoring_or_nested_rebuilds_the_index(client):
     create(client)
     bm25 = models.TextScoringParams(type="bm25")
     before = None
@@ -229,7 +219,27 @@ def a_change_of_scoring_or_nested_rebuilds_the_index(client):
         before = index_definitions()
 
 
-def a_snapshot_keeps_the_settings():
+def test_every_quantization_keeps_the_default_format_at_real_sizes():
+    kinds = [
+        ({"scalar": {"type": "int8"}}, "scalar"),
+        ({"product": {"compression": "x16"}}, "product"),
+        *(({"binary": {"encoding": name}}, "binary") for name in ("one_bit", "one_and_half_bits", "two_bits")),
+        ({"turbo": {}}, "rabitq"),
+        *(({"turbo": {"bits": f"bits{bits}"}}, "rabitq") for bits in ("1", "1_5", "2", "4", "8")),
+    ]
+    sizes = (128, 384, 768, 1536, 3072)
+    for quantization, codes in kinds:
+        vectors = {str(size): models.VectorParams(size=size, distance="Cosine") for size in sizes}
+        create(rest, vectors, quantization_config=quantization, optimizers_config={"indexing_threshold": 1})
+        formats = sql(f"""
+            SELECT dims, layout, quantization, exact
+            FROM qdrant_storage.collections JOIN pg_indexes ON tablename = 'c' || number || '_s0',
+                hnsw_stats(CASE WHEN indexdef ~ 'USING hnsw' THEN schemaname || '.' || indexname END)
+            WHERE name = '{NAME}' AND dims > 0 ORDER BY dims""")
+        same(formats.split(), [f"{size}|compact|{codes}|int16" for size in sizes], str(quantization))
+
+
+def test_a_snapshot_keeps_the_settings():
     create(rest, **new_settings())
     rest.create_payload_index(NAME, "t", index_params("text", tokenizer="code", scoring=True))
     before = info()
@@ -241,7 +251,7 @@ def a_snapshot_keeps_the_settings():
     same(change_hnsw(rest, indexing_effort="high"), 64)
 
 
-def snapshots_over_grpc_need_not_be_waited_for():
+def test_snapshots_over_grpc_need_not_be_waited_for():
     create(rest)
     stub = grpc._client.grpc_snapshots
     for create_one, request, listed, delete in (
@@ -267,7 +277,7 @@ def snapshots_over_grpc_need_not_be_waited_for():
         wait_until(listed, seconds=60)
 
 
-def there_is_no_shared_indexing():
+def test_there_is_no_shared_indexing():
     path = "/cluster/settings/shared_indexing"
     same(rest.http.distributed_api.get_shared_indexing().result.model_dump(), {"configured": False, "enabled": False})
     for body, text in (
@@ -279,7 +289,7 @@ def there_is_no_shared_indexing():
         assert answer.status_code == 400 and text in answer.text, answer.text
 
 
-def old_and_new_clients_read_our_answers():
+def test_old_and_new_clients_read_our_answers():
     for collection in rest.get_collections().collections:  # telemetry shows all, and old clients lack the new words
         rest.delete_collection(collection.name)
     create(rest, sparse_vectors_config={"s": models.SparseVectorParams()}, **new_settings())
@@ -294,12 +304,16 @@ def old_and_new_clients_read_our_answers():
         same((done.returncode, done.stdout), (0, f"{warnings} warnings\n"), f"{version}: {done.stderr[-1500:]}")
 
 
+def test_no_field_of_the_client_was_unknown():
+    same(unknown_fields_in_the_log(), [])
+
+
 def unknown_fields_in_the_log():
     lines = Path(os.environ["SIDECAR_LOG"]).read_text().splitlines()
     return [line.split("`")[1] for line in lines if "the unknown field" in line]
 
 
-def the_log_names_each_unknown_field_once():
+def test_the_log_names_each_unknown_field_once():
     known = len(unknown_fields_in_the_log())
     create(rest, {"v": DOT})
     point = {"id": 1, "vector": {"v": [1, 2]}, "payload": {"free": {"form": 1}}, "colour": 1, "unset": None}
@@ -321,21 +335,17 @@ def the_log_names_each_unknown_field_once():
     same(unknown_fields_in_the_log()[known:], [*wanted, "qdrant.SearchParams #127", "qdrant.Vector #126"])
 
 
-def no_field_of_the_client_was_unknown():
-    same(unknown_fields_in_the_log(), [])
-
-
 def gaps(root):
     script = ROOT / "test/e2e/schema/client_gaps.py"
     done = subprocess.run([sys.executable, script, "--root", root], stdout=subprocess.PIPE, text=True, check=False)
     return done.returncode, done.stdout.splitlines()
 
 
-def the_client_has_nothing_that_we_lack():
+def test_the_client_has_nothing_that_we_lack():
     same(gaps(ROOT), (0, []))
 
 
-def what_is_removed_from_the_sources_is_listed():
+def test_what_is_removed_from_the_sources_is_listed():
     with tempfile.TemporaryDirectory() as copy:
         for folder in ("cluster/api", "cluster/model", "cluster/snapshot", "src/core/bm25", "test/e2e/schema/data"):
             shutil.copytree(ROOT / folder, Path(copy, folder))
@@ -353,31 +363,3 @@ def what_is_removed_from_the_sources_is_listed():
             "protobuf qdrant.TextIndexParams.nested = 13 (string)",
         ]
         same(gaps(copy), (1, wanted))
-
-
-for test in (
-    settings_are_shown_and_changed,
-    the_effort_chooses_ef_construct_until_that_is_set,
-    turbo_types_hold_large_values_as_the_engine_does,
-    turbo_quantization_has_eight_bits,
-    sparse_vectors_have_no_turbo_type,
-    every_index_can_be_nested,
-    nested_is_checked_as_the_engine_does,
-    a_change_of_scoring_or_nested_rebuilds_the_index,
-):
-    for api, one in {"REST": rest, "gRPC": grpc}.items():
-        case(f"{api}: {test.__name__.replace('_', ' ')}", test, one)
-for test in (
-    every_quantization_keeps_the_default_format_at_real_sizes,
-    a_snapshot_keeps_the_settings,
-    snapshots_over_grpc_need_not_be_waited_for,
-    there_is_no_shared_indexing,
-    old_and_new_clients_read_our_answers,
-    no_field_of_the_client_was_unknown,
-    the_log_names_each_unknown_field_once,
-    the_client_has_nothing_that_we_lack,
-    what_is_removed_from_the_sources_is_listed,
-):
-    case(test.__name__.replace("_", " "), test)
-rest.delete_collection(NAME)
-finish()

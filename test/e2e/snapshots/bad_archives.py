@@ -8,9 +8,8 @@ import struct
 import tarfile
 import time
 
+import pytest
 import samples
-import tap
-from peers import Cluster
 from samples import all_points, same_points
 from tap import same
 from transfers import pack, refused, require_no_leftovers, restore, snapshot_of, unpack, upload
@@ -124,20 +123,30 @@ def is_refused(node, data, words):
     assert time.monotonic() - begun < 20, "the refusal was slow"
 
 
-def what_is_no_archive(node, data):
+@pytest.fixture(scope="session", autouse=True)
+def data(node):
+    node.put("/collections/c", samples.CONFIG)
+    vectors = {"full": [1] * 24, "half": [2] * 8, "terms": {"indices": [4, 28], "values": [0.5, 1.25]}}
+    vectors["late"] = [[1, 0, 0, 0], [0, 1, 0, 0]]
+    points = [{"id": n, "vector": vectors, "payload": {"n": n}} for n in range(2000)]
+    node.put("/collections/c/points?wait=true", {"points": points})
+    return snapshot_of(node, "c")
+
+
+def test_what_is_no_archive(node, data):
     is_refused(node, b"", "not a snapshot")
     is_refused(node, b'{"status":{"error":"Not found"}}', "the error of a failed download")
     is_refused(node, random.Random(1).randbytes(5000), "no tar archive")
     is_refused(node, gzip.compress(data), "compressed with gzip")
 
 
-def cut_archives(node, data):
+def test_cut_archives(node, data):
     for size in (512, 3000, len(data) // 2, len(data) - 1024):
         is_refused(node, data[:size], "cut off")
     is_refused(node, data[:2048] + bytes(len(data) - 2048), "damaged")
 
 
-def hostile_entries(node, data):
+def test_hostile_entries(node, data):
     for name in ("../escape", "/tmp/escape", "0/../../escape", "a/" * 600):
         is_refused(node, with_entry(data, name), "leads out of the archive" if len(name) < 100 else "the limit is")
     for kind in (tarfile.SYMTYPE, tarfile.LNKTYPE, tarfile.FIFOTYPE):
@@ -146,7 +155,7 @@ def hostile_entries(node, data):
     is_refused(node, with_entry(data, "larger", size=2**80), "invalid size")
 
 
-def damaged_files(node, data):
+def test_damaged_files(node, data):
     top = node.directory / "damaged"
     for pattern, change, words in DAMAGES:
         (file,) = unpack(data, top).glob(pattern)
@@ -156,7 +165,7 @@ def damaged_files(node, data):
         is_refused(node, archive, words)
 
 
-def a_late_failure_leaves_the_collection(node, data):
+def test_a_late_failure_leaves_the_collection(node, data):
     top, before = unpack(data, node.directory / "late"), all_points(node, "c")
     put(24 * 4 * (len(before) - 1), "<f", float("inf"))(*top.glob(SEGMENT + "vector_storage-full/vectors/chunk_0.mmap"))
     refused(upload(node, "c", pack(top)), 400, "has the element inf")
@@ -165,7 +174,7 @@ def a_late_failure_leaves_the_collection(node, data):
     require_no_leftovers(node)
 
 
-def repacked_archives_are_read(node, data):
+def test_repacked_archives_are_read(node, data):
     """As people make them: by Python with pax headers and without holes, and with the files that macOS adds."""
     top, repacked = unpack(data, node.directory / "repacked"), io.BytesIO()
     (top / "0/segments/.DS_Store").write_bytes(b"x")
@@ -175,29 +184,8 @@ def repacked_archives_are_read(node, data):
     same_points(all_points(node, "repacked"), all_points(node, "c"))
 
 
-def infinity_in_float16_becomes_the_largest_number(node, data):
+def test_infinity_in_float16_becomes_the_largest_number(node, data):
     top = unpack(data, node.directory / "infinite")
     put(0, "<e", float("-inf"))(*top.glob(SEGMENT + "vector_storage-half/vectors/chunk_0.mmap"))
     restore(node, "infinite", pack(top))
     same(all_points(node, "infinite")[0]["vector"]["half"][:2], [-65504, 2])
-
-
-with Cluster() as cluster:
-    single = cluster.single().start()
-    single.put("/collections/c", samples.CONFIG)
-    vectors = {"full": [1] * 24, "half": [2] * 8, "terms": {"indices": [4, 28], "values": [0.5, 1.25]}}
-    vectors["late"] = [[1, 0, 0, 0], [0, 1, 0, 0]]
-    points = [{"id": n, "vector": vectors, "payload": {"n": n}} for n in range(2000)]
-    single.put("/collections/c/points?wait=true", {"points": points})
-    whole = snapshot_of(single, "c")
-    for function in (
-        what_is_no_archive,
-        cut_archives,
-        hostile_entries,
-        damaged_files,
-        a_late_failure_leaves_the_collection,
-        repacked_archives_are_read,
-        infinity_in_float16_becomes_the_largest_number,
-    ):
-        cluster.case(function.__name__.replace("_", " "), function, single, whole)
-tap.finish()

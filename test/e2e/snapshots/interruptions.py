@@ -6,9 +6,9 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import pytest
 import samples
-import tap
-from peers import Cluster, open_transaction, wait_until
+from peers import open_transaction, wait_until
 from samples import all_points, same_points
 from tap import same
 from transfers import FORM, FORM_HEAD, download, fetch, refused, require_no_leftovers, restore, snapshot_of, upload
@@ -59,7 +59,14 @@ def make_two_states(node, name):
     return data, earlier, all_points(node, name)
 
 
-def every_snapshot_is_of_one_moment(node):
+@pytest.fixture(scope="session")
+def node(cluster):
+    node = cluster.single({"service.max_workers": 16}).start()
+    node.psql(PAUSES)
+    return node
+
+
+def test_every_snapshot_is_of_one_moment(node):
     """A writer moves amounts between two points in one update, so their total never changes."""
     count, stop = 30_000, threading.Event()
     node.put("/collections/bank", {"vectors": {}})
@@ -97,7 +104,7 @@ def every_snapshot_is_of_one_moment(node):
     assert len(seen) > 1, "the writer did nothing meanwhile"
 
 
-def searches_go_on_through_recoveries(node):
+def test_searches_go_on_through_recoveries(node):
     data, earlier, present = make_two_states(node, "served")
     counts, stop = set(), threading.Event()
 
@@ -127,7 +134,7 @@ def searches_go_on_through_recoveries(node):
     same(counts, {len(earlier), len(present)})
 
 
-def a_change_of_indexes_meanwhile_fails_the_recovery(node):
+def test_a_change_of_indexes_meanwhile_fails_the_recovery(node):
     data, _, present = make_two_states(node, "changed")
     with ThreadPoolExecutor() as pool:
         pause_at(node, "staged.* hnsw")
@@ -140,7 +147,7 @@ def a_change_of_indexes_meanwhile_fails_the_recovery(node):
     require_no_leftovers(node)
 
 
-def the_exchange_outwaits_a_long_transaction(node):
+def test_the_exchange_outwaits_a_long_transaction(node):
     data, earlier, present = make_two_states(node, "held")
     with ThreadPoolExecutor() as pool:
         with open_transaction(node, "SELECT count(*) FROM qdrant.held"):
@@ -151,7 +158,7 @@ def the_exchange_outwaits_a_long_transaction(node):
     same_points(all_points(node, "held"), earlier)
 
 
-def waiting_requests_leave_workers_for_updates(node):
+def test_waiting_requests_leave_workers_for_updates(node):
     for name in ("locked", "free"):
         node.put(f"/collections/{name}", {"vectors": {}})
     with ThreadPoolExecutor(16) as pool:
@@ -162,7 +169,7 @@ def waiting_requests_leave_workers_for_updates(node):
         same(sorted(call.result()[0].status for call in calls), [200] * 8 + [429] * 8)
 
 
-def kill_at_every_step_of_a_recovery(node):
+def test_kill_at_every_step_of_a_recovery(node):
     data, earlier, present = make_two_states(node, "killed")
     with contextlib.closing(node.connect()) as connection:
         connection.request(
@@ -185,7 +192,7 @@ def kill_at_every_step_of_a_recovery(node):
     same_points(all_points(node, "born"), earlier)
 
 
-def a_shutdown_or_a_lost_session_cleans_up(node):
+def test_a_shutdown_or_a_lost_session_cleans_up(node):
     data, earlier, _ = make_two_states(node, "stopped")
     with ThreadPoolExecutor() as pool:
         pause_at(node, "^COPY")
@@ -224,7 +231,7 @@ def peak_megabytes(node):
     return int(re.search(r"VmHWM:\s*(\d+)", Path(f"/proc/{node.process.pid}/status").read_text())[1]) / 1024
 
 
-def many_points_take_several_segments(node):
+def test_many_points_take_several_segments(node):
     add_rows(node, "many", {"vectors": {"size": 1, "distance": "Dot"}}, 260_000, "ARRAY[n]::vector")
     data = snapshot_of(node, "many")
     same(data.count(b"files/segment.json"), 2)
@@ -232,7 +239,7 @@ def many_points_take_several_segments(node):
     same(digest_of(node, "more"), digest_of(node, "many"))
 
 
-def three_hundred_megabytes_pass_in_little_memory(node):
+def test_three_hundred_megabytes_pass_in_little_memory(node):
     add_rows(node, "large", {"vectors": {"size": 2000, "distance": "Dot"}}, 38_000, "array_fill(n, '{2000}')::vector")
     same(node.request("POST", "/collections/large/snapshots?wait=false").status, 202)
     wait_until(
@@ -254,7 +261,7 @@ def three_hundred_megabytes_pass_in_little_memory(node):
     assert peak_megabytes(node) < 150
 
 
-def a_stream_ends_with_its_reader_or_its_collection(node):
+def test_a_stream_ends_with_its_reader_or_its_collection(node):
     def is_idle():
         return not node.psql("SELECT pid FROM pg_stat_activity WHERE application_name = 'vecextd snapshots'")
 
@@ -274,22 +281,3 @@ def a_stream_ends_with_its_reader_or_its_collection(node):
         pool.submit(node.delete, "/collections/large").result(20)  # the stream would time out after 30 s
         assert pool.submit(response.read).exception(), "the cut stream passed for a whole one"
     wait_until(is_idle)
-
-
-with Cluster() as cluster:
-    single = cluster.single({"service.max_workers": 16}).start()
-    single.psql(PAUSES)
-    for function in (
-        every_snapshot_is_of_one_moment,
-        searches_go_on_through_recoveries,
-        a_change_of_indexes_meanwhile_fails_the_recovery,
-        the_exchange_outwaits_a_long_transaction,
-        waiting_requests_leave_workers_for_updates,
-        kill_at_every_step_of_a_recovery,
-        a_shutdown_or_a_lost_session_cleans_up,
-        many_points_take_several_segments,
-        three_hundred_megabytes_pass_in_little_memory,
-        a_stream_ends_with_its_reader_or_its_collection,
-    ):
-        cluster.case(function.__name__.replace("_", " "), function, single)
-tap.finish()

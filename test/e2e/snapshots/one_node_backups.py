@@ -5,9 +5,8 @@ import subprocess
 import unittest
 
 import psycopg
-import tap
 from commands import refusal
-from peers import Cluster, wait_until
+from peers import wait_until
 from tap import same
 from transfers import refused
 
@@ -17,7 +16,7 @@ def create(node, name, shards=1):
     node.psql(f"INSERT INTO qdrant.{name} (id, vector) SELECT n, '[1234.5, 1]' FROM generate_series(1, 20) n")
 
 
-def damaged_files_change_nothing(node):
+def test_damaged_files_change_nothing(node):
     create(node, "c")
     files = {}
     for owner in ("/cluster", "/collections/c", "/collections/c/shards/0"):
@@ -37,7 +36,7 @@ def damaged_files_change_nothing(node):
     assert "latest.snapshot has no checksum" in node.log()
 
 
-def an_older_transaction_never_sees_a_restored_collection_empty(node):
+def test_an_older_transaction_never_sees_a_restored_collection_empty(node):
     create(node, "s", shards=2)
     node.psql("CREATE TABLE orders AS SELECT id AS doc FROM qdrant.s")
     orphans = "DELETE FROM orders WHERE NOT EXISTS (SELECT FROM qdrant.s WHERE id = doc)"
@@ -65,7 +64,7 @@ def an_older_transaction_never_sees_a_restored_collection_empty(node):
     node.delete("/collections/s")
 
 
-def that_needs_no_preloaded_library_and_no_index(node):
+def test_that_needs_no_preloaded_library_and_no_index(node):
     unloaded = {f"postgres.settings.{kind}_preload_libraries": "plpgsql" for kind in ("shared", "session")}
     bare = node.cluster.single(unloaded | {"storage.hnsw_index.m": 0}).start()
     create(bare, "s")
@@ -82,7 +81,7 @@ def that_needs_no_preloaded_library_and_no_index(node):
     bare.stop()
 
 
-def numbers_keep_their_digits(node):
+def test_numbers_keep_their_digits(node):
     numbers = f"[12345678901234567.89, 1.123456789012345678, 1.50, 1e-400, {'9' * 300}.5, true]"
     node.psql(rf"""UPDATE qdrant.c SET payload = '{{"n": {numbers}, "\"1e5": "\\u1234 \u001f é"}}' """)
     before = node.psql("SELECT DISTINCT payload FROM qdrant.c")
@@ -90,7 +89,7 @@ def numbers_keep_their_digits(node):
     same(node.psql("SELECT DISTINCT payload FROM qdrant.c"), before)
 
 
-def attached_tables_do_not_count_as_saved(node):
+def test_attached_tables_do_not_count_as_saved(node):
     node.psql("CREATE TABLE own (id bigint PRIMARY KEY, v vector(2)); CREATE INDEX ON own USING hnsw (v vector_l2_ops)")
     node.psql("GRANT SELECT ON own TO qdrant_api; SELECT qdrant_admin.attach_table('own')")
     wait_until(lambda: node.get("/collections/own/exists")["exists"], "the attachment")
@@ -100,7 +99,7 @@ def attached_tables_do_not_count_as_saved(node):
     same(re.findall(r'snapshot_last_success_timestamp_seconds\{id="(.*)"', node.get("/metrics")), ["c"])
 
 
-def failures_of_the_schedule_are_counted(node):
+def test_failures_of_the_schedule_are_counted(node):
     no_failure = "\nsnapshot_schedule_failures_total 0\n"
     assert no_failure in node.get("/metrics")
     folder = node.directory / "shared"
@@ -112,7 +111,7 @@ def failures_of_the_schedule_are_counted(node):
     folder.unlink()
 
 
-def a_copy_of_the_node_removes_only_its_own_backups(node):
+def test_a_copy_of_the_node_removes_only_its_own_backups(node):
     def stored():
         return set(node.directory.glob("shared/*.snapshot"))
 
@@ -134,18 +133,3 @@ def a_copy_of_the_node_removes_only_its_own_backups(node):
         before = stored()
         run_until_a_removal(one)
         assert before < stored() and "another copy of this node's storage" in one.log()
-
-
-with Cluster() as cluster:
-    single = cluster.single().start()
-    for case in (
-        damaged_files_change_nothing,
-        an_older_transaction_never_sees_a_restored_collection_empty,
-        that_needs_no_preloaded_library_and_no_index,
-        numbers_keep_their_digits,
-        attached_tables_do_not_count_as_saved,
-        failures_of_the_schedule_are_counted,
-        a_copy_of_the_node_removes_only_its_own_backups,
-    ):
-        cluster.case(case.__name__.replace("_", " "), case, single)
-tap.finish()

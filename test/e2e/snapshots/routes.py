@@ -7,9 +7,9 @@ import re
 import threading
 from urllib.parse import quote
 
+import pytest
 import samples
-import tap
-from peers import Cluster, wait_until
+from peers import wait_until
 from qdrant_client import QdrantClient, models
 from samples import all_points, fill, same_points
 from tap import raises, same
@@ -26,7 +26,7 @@ from transfers import (
 )
 
 STAMP = r"\d{4}(-\d\d){5}\.snapshot"
-SETTINGS = {
+COLLECTION_SETTINGS = {
     "shard_number": 2,
     "hnsw_config": {"m": 12, "ef_construct": 50},
     "quantization_config": {"scalar": {"type": "int8", "quantile": 0.75}},
@@ -53,8 +53,9 @@ def recover(node, name, location, shard=None, query="", **more):
     return node.request("PUT", f"{owner_path(name, shard)}/snapshots/recover{query}", {"location": location} | more)
 
 
+@pytest.fixture(scope="session", autouse=True)
 def set_up(node):
-    fill(node, "c", random.Random(1), **SETTINGS)
+    fill(node, "c", random.Random(1), **COLLECTION_SETTINGS)
     node.patch("/collections/c", {"params": {"read_fan_out_factor": 2}})
     for field, schema in FIELDS.items():
         node.put("/collections/c/index?wait=true", {"field_name": field, "field_schema": schema})
@@ -64,7 +65,8 @@ def set_up(node):
     node.post("/collections/aliases", {"actions": [{"create_alias": {"collection_name": "c", "alias_name": "a"}}]})
 
 
-def the_client_creates_lists_and_deletes(node, prefer_grpc):
+@pytest.mark.parametrize("prefer_grpc", [False, True], ids=["REST", "gRPC"])
+def test_create_list_delete(node, prefer_grpc):
     client = client_of(node, prefer_grpc=prefer_grpc)
     made = [client.create_snapshot("c"), client.create_snapshot("a")]
     same(client.list_snapshots("c"), made)
@@ -88,7 +90,7 @@ def the_client_creates_lists_and_deletes(node, prefer_grpc):
     same(client.list_full_snapshots(), [])
 
 
-def a_copy_has_all_points_settings_and_indexes(node):
+def test_a_copy_has_all_points_settings_and_indexes(node):
     file = node.directory / "c.snapshot"
     file.write_bytes(snapshot_of(node, "c"))
     with file.open("rb") as snapshot:
@@ -115,7 +117,7 @@ def a_copy_has_all_points_settings_and_indexes(node):
     node.delete("/collections/copy")
 
 
-def recovery_replaces_points_and_keeps_all_else(node):
+def test_recovery_replaces_points_and_keeps_all_else(node):
     rng = random.Random(2)
     ids = fill(node, "kept", rng, shard_number=2)
     node.put("/collections/kept/index?wait=true", {"field_name": "tag", "field_schema": "keyword"})
@@ -142,7 +144,7 @@ def recovery_replaces_points_and_keeps_all_else(node):
     node.delete("/collections/kept")
 
 
-def shards_are_restored_one_by_one(node):
+def test_shards_are_restored_one_by_one(node):
     client, wanted = client_of(node), all_points(node, "c")
     made = client.create_shard_snapshot("c", 1)
     assert re.fullmatch(f"c-shard-1-{STAMP}", made.name), made
@@ -166,7 +168,7 @@ def shards_are_restored_one_by_one(node):
     node.delete("/collections/from_url")
 
 
-def downloads_have_ranges(node):
+def test_downloads_have_ranges(node):
     path = "/collections/c/snapshots/" + node.post("/collections/c/snapshots")["name"]
     whole, data = fetch(node, path)
     assert path.rpartition("/")[2] in whole.getheader("content-disposition")
@@ -183,7 +185,7 @@ def downloads_have_ranges(node):
     node.delete(path)
 
 
-def work_goes_on_without_waiting(node):
+def test_work_goes_on_without_waiting(node):
     answer = node.request("POST", "/collections/c/snapshots?wait=false")
     same((answer.status, answer.body["status"]), (202, "accepted"))
     (made,) = wait_until(lambda: node.get("/collections/c/snapshots"), "the snapshot")
@@ -198,7 +200,7 @@ def work_goes_on_without_waiting(node):
     node.delete("/collections/later")
 
 
-def paths_stay_in_the_folder(node):
+def test_paths_stay_in_the_folder(node):
     outside = node.directory / "outside.snapshot"
     outside.write_bytes(snapshot_of(node, "c"))
     (node.directory / "snapshots/c/link.snapshot").symlink_to(outside)
@@ -232,7 +234,7 @@ def paths_stay_in_the_folder(node):
     refused(upload(node, "a|b", b""), 422, "cannot contain")
 
 
-def wrong_requests_change_nothing(node):
+def test_wrong_requests_change_nothing(node):
     data, before = snapshot_of(node, "c"), all_points(node, "c")
     refused(upload(node, "c", data, query="?checksum=" + "0" * 64), 400, "checksum mismatch")
     refused(upload(node, "c", b"", query="?checksum=abc"), 422, "checksum")
@@ -278,7 +280,7 @@ class FlakyServer(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def a_download_resumes_and_keeps_its_key(node):
+def test_a_download_resumes_and_keeps_its_key(node):
     with http.server.HTTPServer(("127.0.0.1", 0), FlakyServer) as server:
         server.data, server.seen = snapshot_of(node, "c"), []
         threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -295,7 +297,7 @@ def a_download_resumes_and_keeps_its_key(node):
     node.delete("/collections/fetched")
 
 
-def all_kinds_of_collection_come_back(node):
+def test_all_kinds_of_collection_come_back(node):
     kinds = {
         "empty": ({"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 2}, None),
         "no vectors": ({"vectors": {}}, {}),
@@ -320,7 +322,7 @@ def all_kinds_of_collection_come_back(node):
     same(described(node, "low too"), described(node, "low"))
 
 
-def a_collection_with_the_original_ring_comes_back(node):
+def test_a_collection_with_the_original_ring_comes_back(node):
     """Version 0.1.0 placed points otherwise than Qdrant does."""
     node.put("/collections/old", samples.CONFIG | {"shard_number": 2})
     node.psql("UPDATE qdrant_storage.collections SET ring = 1 WHERE name = 'old'")
@@ -343,7 +345,7 @@ def a_collection_with_the_original_ring_comes_back(node):
         same(node.get(f"/collections/{name}")["config"]["params"]["shard_number"], 2)
 
 
-def flags_restore_before_the_ports_open(cluster, node):
+def test_flags_restore_before_the_ports_open(cluster, node):
     one, full = cluster.directory / "with:colon.snapshot", cluster.directory / "full.snapshot"
     one.write_bytes(snapshot_of(node, "c"))
     full.write_bytes(snapshot_of(node))
@@ -367,7 +369,7 @@ def flags_restore_before_the_ports_open(cluster, node):
     other.stop()
 
 
-def access_is_checked_before_the_body(cluster, node):
+def test_access_is_checked_before_the_body(cluster, node):
     keys = {"service.api_key": "manager", "service.read_only_api_key": "reader"}
     guarded = cluster.single(keys | {"service.enable_snapshot_url_recovery": False}).start()
 
@@ -385,7 +387,7 @@ def access_is_checked_before_the_body(cluster, node):
     guarded.stop()
 
 
-def nodes_with_one_authority_download_by_tls(cluster, node):
+def test_nodes_with_one_authority_download_by_tls(cluster, node):
     settings = cluster.authority("tls").settings | {"cluster.p2p.enable_tls": None, "service.enable_tls": True}
     secure = cluster.single(settings | {"service.verify_https_client_certificate": True}).start()
     restore(secure, "c", snapshot_of(node, "c"))
@@ -396,7 +398,7 @@ def nodes_with_one_authority_download_by_tls(cluster, node):
     secure.stop()
 
 
-def peers_write_their_own_shards(cluster, node):
+def test_peers_write_their_own_shards(cluster, node):
     peers = cluster.start(2)
     fill(peers[0], "spread", random.Random(4), shard_number=2)
     wanted, parts = all_points(peers[0], "spread"), [snapshot_of(peer, "spread") for peer in peers]
@@ -409,33 +411,3 @@ def peers_write_their_own_shards(cluster, node):
         refused(
             peers[0].request(method, f"/collections/spread/shards/{remote['shard_id']}/{end}"), 400, "no active replica"
         )
-
-
-with Cluster() as all_nodes:
-    single = all_nodes.single().start()
-    set_up(single)
-    for protocol in ("REST", "gRPC"):
-        all_nodes.case(
-            f"{protocol}: create, list, delete", the_client_creates_lists_and_deletes, single, protocol == "gRPC"
-        )
-    for function in (
-        a_copy_has_all_points_settings_and_indexes,
-        recovery_replaces_points_and_keeps_all_else,
-        shards_are_restored_one_by_one,
-        downloads_have_ranges,
-        work_goes_on_without_waiting,
-        paths_stay_in_the_folder,
-        wrong_requests_change_nothing,
-        a_download_resumes_and_keeps_its_key,
-        all_kinds_of_collection_come_back,
-        a_collection_with_the_original_ring_comes_back,
-    ):
-        all_nodes.case(function.__name__.replace("_", " "), function, single)
-    for function in (
-        flags_restore_before_the_ports_open,
-        access_is_checked_before_the_body,
-        nodes_with_one_authority_download_by_tls,
-        peers_write_their_own_shards,
-    ):
-        all_nodes.case(function.__name__.replace("_", " "), function, all_nodes, single)
-tap.finish()

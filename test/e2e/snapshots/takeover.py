@@ -7,11 +7,11 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
 import qdrant_edge
 import samples
-import tap
 from commands import refusal
-from peers import Cluster, wait_until
+from peers import wait_until
 from tap import same
 
 NAMES = ("flushed", "half-flushed", "in-the-log", "never-flushed")
@@ -61,7 +61,17 @@ def has_everything(node, points):
         samples.same_points(samples.all_points(node, name), points, 1e-6)
 
 
-def what_cannot_be_imported_stops_the_start(node, _):
+@pytest.fixture(scope="session")
+def node(cluster):
+    return cluster.single()
+
+
+@pytest.fixture(scope="session", autouse=True)
+def points(cluster, node):
+    return write_storage(cluster.directory, node.storage)
+
+
+def test_what_cannot_be_imported_stops_the_start(node):
     last = node.storage / "collections/never-flushed"
     segment = next(last.glob("0/segments/*/segment.json"))
     for file, text, wanted in (
@@ -78,7 +88,7 @@ def what_cannot_be_imported_stops_the_start(node, _):
             file.write_text(before)
 
 
-def a_running_qdrant_stops_the_start(node, _):
+def test_a_running_qdrant_stops_the_start(node):
     link, shard = node.storage / "collections/flushed/1", node.cluster.directory / "shard"
     link.symlink_to(shard)
     running = qdrant_edge.EdgeShard.load(str(shard))
@@ -87,13 +97,13 @@ def a_running_qdrant_stops_the_start(node, _):
     link.unlink()
 
 
-def the_files_can_be_ignored(node, _):
+def test_the_files_can_be_ignored(node):
     node.settings["storage.qdrant_files"] = "ignore"
     same(node.start().get("/collections")["collections"], [])
     node.stop().settings["storage.qdrant_files"] = None
 
 
-def a_killed_import_goes_on_and_changes_no_file(node, points):
+def test_a_killed_import_goes_on_and_changes_no_file(node, points):
     before = listing(node)
     node.launch()
     wait_until(lambda: "collection in-the-log" in node.log(), "the third collection")
@@ -102,7 +112,7 @@ def a_killed_import_goes_on_and_changes_no_file(node, points):
     same(listing(node), before)
 
 
-def nothing_is_imported_twice(node, _):
+def test_nothing_is_imported_twice(node):
     for name in NAMES:
         node.delete(f"/collections/{name}")
     (node.storage / "collections/flushed/config.json").touch()
@@ -110,7 +120,7 @@ def nothing_is_imported_twice(node, _):
     assert "have changed since their import" in node.log()
 
 
-def only_the_first_peer_imports(node, points):
+def test_only_the_first_peer_imports(node, points):
     shutil.rmtree(node.stop().storage / "postgres")
     node.clustered, node.bootstrap = True, node.cluster.peer()
     assert "cannot bring collections" in refusal(node)
@@ -119,9 +129,9 @@ def only_the_first_peer_imports(node, points):
     same(node.get("/cluster")["status"], "enabled")
 
 
-def logged_filters_select_what_they_did_in_qdrant(cluster):
+def test_logged_filters_keep_their_meaning(cluster):
     """Engine 0.8.0 matches substrings, as servers that log filters do. The newest one stands for any other meaning."""
-    node, old = cluster.single(), next(path for path in sys.argv[1:] if Path(path).name == "0.8.0")
+    node, old = cluster.single(), os.environ["OLDER_ENGINES"] + "/0.8.0"
     texts = ("DRAFT memo", "Final draft", "Draft beer", "REDRAFTED", "beer, Draft", ["x", "drafts"], "", 7)
     points = [{"id": n, "vector": {}, "payload": {"t": t, "list": [{"t": t}]}} for n, t in enumerate(texts)]
     matches = [{"text": "draft"}, {"text": ""}, {"phrase": "aft b"}, {"text_any": "eer\u2003Fin x"}, {"text_any": " "}]
@@ -144,19 +154,3 @@ def logged_filters_select_what_they_did_in_qdrant(cluster):
     node.start()
     for name, kept in wanted.items():
         samples.same_points(samples.all_points(node, name), kept)
-
-
-with Cluster() as cluster:
-    single = cluster.single()
-    written = write_storage(cluster.directory, single.storage)
-    for case in (
-        what_cannot_be_imported_stops_the_start,
-        a_running_qdrant_stops_the_start,
-        the_files_can_be_ignored,
-        a_killed_import_goes_on_and_changes_no_file,
-        nothing_is_imported_twice,
-        only_the_first_peer_imports,
-    ):
-        cluster.case(case.__name__.replace("_", " "), case, single, written)
-    cluster.case("logged filters keep their meaning", logged_filters_select_what_they_did_in_qdrant, cluster)
-tap.finish()

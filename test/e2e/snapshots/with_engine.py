@@ -1,6 +1,7 @@
 # with_engine.py: Qdrant's own storage engine is the oracle, in both directions.
 #
-# usage: with_engine.py DIRECTORY...     each holds an older qdrant-edge-py; the newest is installed
+# Each folder in OLDER_ENGINES holds an older qdrant-edge-py. The newest is installed.
+import glob
 import json
 import os
 import random
@@ -186,7 +187,7 @@ def a_frozen_segment_brings_no_point_back(node, engine):
 with Cluster() as cluster:
     single = cluster.single().start()
     work = cluster.directory / "engines"
-    for path in ["", *sys.argv[1:]]:
+    for path in ["", *sorted(glob.glob(os.environ["OLDER_ENGINES"] + "/*/"))]:
         version = Engine(path, work)
         if version.name not in ("newest", "0.3.0") and not tap.in_long_run(f"version {version.name}"):
             continue

@@ -8,9 +8,10 @@ import re
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
 import tap
 from grpc_call import grpc_call
-from peers import Cluster, open_transaction, wait_until
+from peers import open_transaction, wait_until
 from receiver import (
     CLIENT,
     HYBRID,
@@ -56,7 +57,35 @@ def check_hybrid(root, caller):
     tap.same(root.named("stage 2")[0].attributes, {"vecext.points": 3})
 
 
-def rest_query():
+@pytest.fixture(scope="session")
+def receiver(cluster):
+    with Receiver(cluster.free_port()) as receiver:
+        yield receiver
+
+
+@pytest.fixture(scope="session", autouse=True)
+def node(cluster, receiver):
+    settings = {
+        "log_level": "DEBUG",
+        "service.api_key": KEY,
+        "service.read_only_api_key": READ_KEY,
+        "service.jwt_rbac": True,
+        "service.slow_query_secs": SLOW,
+        "tracing.sample_ratio": 0,
+    }
+    node = with_variables(
+        cluster.single(settings),
+        EXPORTER_OTLP_ENDPOINT=receiver.url,
+        EXPORTER_OTLP_HEADERS=f"authorization=Bearer%20{COLLECTOR_KEY}",
+        SERVICE_NAME="search",
+        RESOURCE_ATTRIBUTES="deployment.environment.name=a%20test",
+        BSP_SCHEDULE_DELAY=20,
+    ).start()
+    fill(node, shard_number=2)
+    return node
+
+
+def test_a_query_over_rest_is_one_tree_from_the_callers_span_to_the_statements(node, receiver):
     before = time.time_ns()
     caller = Caller().query(node, headers={"tracestate": "a=1,b@c=2", "x-request-id": "order-7"})
     after = time.time_ns()
@@ -69,7 +98,7 @@ def rest_query():
     assert re.search(rf"POST /collections/c/points/query 200 \S+ trace={caller.trace}", node.log())
 
 
-def grpc_query():
+def test_and_so_is_one_over_grpc(node, receiver):
     caller = Caller()
     tap.same(grpc_call(node, "Query", GRPC_HYBRID, "Points", caller.headers | {"x-request-id": "order-8"})[0], 0)
     root = receiver.tree(caller.trace)
@@ -80,7 +109,7 @@ def grpc_query():
     assert re.search(rf"gRPC /qdrant.Points/Query 0 \S+ trace={caller.trace}", node.log())
 
 
-def variables():
+def test_the_variables_name_the_service_and_the_headers(receiver):
     path, headers = receiver.requests[0]
     tap.same((path, headers["authorization"]), ("/v1/traces", f"Bearer {COLLECTOR_KEY}"))
     tap.same((headers["content-type"], headers["content-encoding"]), ("application/x-protobuf", "gzip"))
@@ -88,7 +117,7 @@ def variables():
     tap.same((resource["service.name"], resource["deployment.environment.name"]), ("search", "a test"))
 
 
-def update():
+def test_an_update_has_its_shards_and_statements(node, receiver):
     caller = Caller()
     caller.send(node, "POST", "/collections/c/points/payload?wait=true", {"payload": {"a": 1}, "filter": {}})
     root = receiver.tree(caller.trace)
@@ -96,7 +125,7 @@ def update():
     tap.same([shard.steps() for shard in root.named("shard")], [["WITH"], ["WITH"]])
 
 
-def not_exported():
+def test_what_is_not_sampled_probes_and_strangers_are_not_exported(node, receiver):
     unsampled, probe, stranger, mistaken = Caller("00"), Caller(), Caller(), Caller("00")
     begun = time.monotonic()
     unsampled.query(node)
@@ -110,7 +139,7 @@ def not_exported():
     assert was_slow or not (receiver.has(unsampled.trace) or receiver.has(mistaken.trace))
 
 
-def bad_headers():
+def test_malformed_headers_and_invalid_utf_8_spoil_nothing(node, receiver):
     malformed = Caller()
     malformed.headers["traceparent"] = malformed.headers["traceparent"].upper()
     malformed.query(node)
@@ -125,7 +154,7 @@ def bad_headers():
     tap.same(receiver.tree(caller.trace).attributes.get("db.collection.name", "a?b"), "a?b")
 
 
-def many_spans():
+def test_spans_beyond_the_limit_are_counted(node, receiver):
     caller = Caller()
     tap.same(caller.send(node, "POST", "/collections/c/points/query/batch", {"searches": [HYBRID] * 40}).status, 200)
     root = receiver.tree(caller.trace)
@@ -133,7 +162,7 @@ def many_spans():
     assert root.attributes["vecext.dropped_spans"] >= 40 * 12 - 256
 
 
-def blocked(requests, seconds):
+def blocked(node, requests, seconds):
     """Runs the requests while a shard is locked. Returns the names of the sessions that waited."""
     waiting = "SELECT application_name FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
     with ThreadPoolExecutor() as pool, open_transaction(node, f"BEGIN; LOCK TABLE {table_of(node)}"):
@@ -146,23 +175,23 @@ def blocked(requests, seconds):
     return names
 
 
-def in_postgres():
+def test_postgresql_shows_the_id_of_a_sampled_trace_and_only_of_such(node):
     sampled, unsampled = Caller(), Caller("00")
     plain = {"query": [1, 2], "using": "text"}
-    (name,) = blocked([lambda: sampled.query(node, plain)], 0)
+    (name,) = blocked(node, [lambda: sampled.query(node, plain)], 0)
     assert re.fullmatch(rf"vecextd node \d+ {sampled.trace}", name), name
-    tap.same(blocked([lambda: unsampled.query(node, plain)], 0), [name[:-33]])
+    tap.same(blocked(node, [lambda: unsampled.query(node, plain)], 0), [name[:-33]])
 
 
-def slow_request():
+def test_a_slow_request_is_exported_logged_and_listed(node, receiver):
     caller = Caller("00")
     body = {"query": [9, 8, 7, 6, 5, 4], "using": "image"}
-    blocked([lambda: caller.query(node, body, {"x-request-id": "late"})], SLOW)
+    blocked(node, [lambda: caller.query(node, body, {"x-request-id": "late"})], SLOW)
     assert max(span.end - span.start for span in receiver.tree(caller.trace).named("SELECT")) >= SLOW * 1e9
     begins = rf"slow: {re.escape(QUERY)} took \S+ s: trace={caller.trace} collection=c request_id=late rows=20"
     assert re.search(rf"{begins} longest: stage 0: [^;]* > shard \d > SELECT \S+ s; .*; ", node.log())
 
-    blocked([lambda: Caller("00").query(node, body | {"query": [9, 8, 7, 6, 0, 0]})], 0.06)
+    blocked(node, [lambda: Caller("00").query(node, body | {"query": [9, 8, 7, 6, 0, 0]})], 0.06)
     listed = node.get("/profiler/slow_requests?limit=100")["requests"]
     tap.same(listed, sorted(listed, key=lambda entry: -entry["duration"]))
     (entry,) = (entry for entry in listed if entry["request_body"] == body | {"query": [9, 8, 7, 6]})
@@ -172,9 +201,10 @@ def slow_request():
     tap.same(node.get("/profiler/slow_requests?limit=1")["requests"], listed[:1])
 
 
-def kinds_of_slow_requests():
+def test_slow_requests_are_listed_by_kind_with_short_bodies(node):
     ids = list(range(60))
     blocked(
+        node,
         [
             lambda: node.post("/collections/c/points/scroll", {}),
             lambda: node.post("/collections/c/points", {"ids": ids}),
@@ -182,9 +212,9 @@ def kinds_of_slow_requests():
         0.06,
     )
     payload = {"payload": {"openai-api-key": MODEL_KEY}, "points": ids}
-    blocked([lambda: node.post("/collections/c/points/payload?wait=true", payload)], 0.06)
+    blocked(node, [lambda: node.post("/collections/c/points/payload?wait=true", payload)], 0.06)
     request = 'collection_name: "c" using: "image" query { nearest { dense { data: [0.5, 2, 3, 4, 5, 6] } } }'
-    blocked([lambda: grpc_call(node, "Query", request, "Points")], 0.06)
+    blocked(node, [lambda: grpc_call(node, "Query", request, "Points")], 0.06)
 
     def bodies(kind):
         listed = node.get(f"/profiler/slow_requests?limit=100&request={kind}")["requests"]
@@ -198,7 +228,7 @@ def kinds_of_slow_requests():
     tap.same(bodies("none"), [])
 
 
-def failed_request():
+def test_a_failed_request_is_exported_with_its_reason(node, receiver):
     fill(node, "broken")
     node.psql(f"ALTER TABLE {table_of(node, 'broken')} RENAME COLUMN version TO lost")
     caller, over_grpc = Caller("00"), Caller("00")
@@ -211,7 +241,7 @@ def failed_request():
     node.delete("/collections/broken")
 
 
-def plans():
+def test_inspect_query_shows_the_plan_of_each_statement(node, receiver):
     caller = Caller()
     result = caller.send(node, "POST", "/collections/c/inspect/query", HYBRID).body["result"]
     tap.same(result["points"], node.post("/collections/c/points/query", HYBRID)["points"])
@@ -228,7 +258,7 @@ def plans():
     tap.same(node.request("POST", "/collections/none/inspect/query", {}).status, 404)
 
 
-def plans_of_every_kind():
+def test_and_does_so_for_all_kinds_of_values(node):
     vectors = {"size": 2, "distance": "Dot"}
     config = {
         "vectors": {"one": vectors, "many": vectors | {"multivector_config": {"comparator": "max_sim"}}},
@@ -252,7 +282,7 @@ def plans_of_every_kind():
                 tap.same(span["plan"][0]["Plan"]["Actual Rows"], span["attributes"]["db.response.returned_rows"])
 
 
-def access():
+def test_slow_requests_are_for_managers_and_plans_for_readers_of_the_collection(node):
     def statuses(headers, body=HYBRID):
         profiler = node.request("GET", "/profiler/slow_requests", None, headers)
         return profiler.status, node.request("POST", "/collections/c/inspect/query", body, headers).status
@@ -273,7 +303,7 @@ def access():
     assert table_of(node, "kinds") not in json.dumps(answer.body)
 
 
-def jobs():
+def test_index_builds_snapshots_and_recoveries_are_traces_of_their_own(node, receiver):
     node.patch("/collections/c", {"hnsw_config": {"m": 20}})
     build = receiver.latest("index build")
     tap.same((build.parent, build.attributes["db.collection.name"]), ("", "c"))
@@ -285,7 +315,7 @@ def jobs():
     assert recovery.steps() and not recovery.has_failed
 
 
-def new_metrics():
+def test_the_metrics_tell_of_postgresql_snapshots_and_the_export(node, receiver):
     node.restart()  # the time of the snapshot stays, and the pending points are counted anew
     fill(node, "fresh")
     found = metrics(node)
@@ -311,47 +341,9 @@ def new_metrics():
     )
 
 
-def secrets_stay():
+def test_no_key_and_no_value_of_a_filter_gets_out(node, receiver):
     exported = b"".join(receiver.bodies).decode(errors="replace")
     shown = exported + node.log() + node.get("/metrics") + json.dumps(node.get("/telemetry?details_level=9"))
     for secret in KEY, READ_KEY, COLLECTOR_KEY, MODEL_KEY:
         assert secret not in shown, secret
     assert "crimson" not in exported
-
-
-with Cluster() as cluster, Receiver(cluster.free_port()) as receiver:
-    settings = {
-        "log_level": "DEBUG",
-        "service.api_key": KEY,
-        "service.read_only_api_key": READ_KEY,
-        "service.jwt_rbac": True,
-        "service.slow_query_secs": SLOW,
-        "tracing.sample_ratio": 0,
-    }
-    node = with_variables(
-        cluster.single(settings),
-        EXPORTER_OTLP_ENDPOINT=receiver.url,
-        EXPORTER_OTLP_HEADERS=f"authorization=Bearer%20{COLLECTOR_KEY}",
-        SERVICE_NAME="search",
-        RESOURCE_ATTRIBUTES="deployment.environment.name=a%20test",
-        BSP_SCHEDULE_DELAY=20,
-    ).start()
-    fill(node, shard_number=2)
-    cluster.case("a query over REST is one tree, from the caller's span to the statements", rest_query)
-    cluster.case("and so is one over gRPC", grpc_query)
-    cluster.case("the variables name the service and the headers", variables)
-    cluster.case("an update has its shards and statements", update)
-    cluster.case("what is not sampled, probes and strangers are not exported", not_exported)
-    cluster.case("malformed headers and invalid UTF-8 spoil nothing", bad_headers)
-    cluster.case("spans beyond the limit are counted", many_spans)
-    cluster.case("PostgreSQL shows the id of a sampled trace, and only of such", in_postgres)
-    cluster.case("a slow request is exported, logged and listed", slow_request)
-    cluster.case("slow requests are listed by kind, with short bodies", kinds_of_slow_requests)
-    cluster.case("a failed request is exported with its reason", failed_request)
-    cluster.case("inspect/query shows the plan of each statement", plans)
-    cluster.case("and does so for all kinds of values", plans_of_every_kind)
-    cluster.case("slow requests are for managers, and plans for readers of the collection", access)
-    cluster.case("index builds, snapshots and recoveries are traces of their own", jobs)
-    cluster.case("the metrics tell of PostgreSQL, snapshots and the export", new_metrics)
-    cluster.case("no key and no value of a filter gets out", secrets_stay)
-tap.finish()
