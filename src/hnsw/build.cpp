@@ -30,7 +30,7 @@ extern "C" {
 
 #include "pages/bulk_pages.h"
 #include "pages/opclass_guard.h"
-#include "pages/toast_values.h"
+#include "pg/storage/toast.h"
 #include "hnsw/copy/directory.h"
 #include "hnsw/gpu_helper.h"
 #include "hnsw/pages/bulk_values.h"
@@ -60,7 +60,7 @@ struct Build {
 	NodeLayout layouts[2];
 	MemoryContext context;
 	MemoryContext row_context;
-	pages::ToastValues *toast; /* while the table is read */
+	pg::ToastValues *toast; /* while the table is read */
 	GraphBuilder *builder;
 	batch::LeafDevice *gpu;
 	GraphBuilder *loaded; /* all rows, if `builder` has only every `step`-th node of them; else null */
@@ -615,7 +615,7 @@ void build_callback(Relation, ItemPointer tid, Datum *values, bool *isnull, bool
 		return;
 	}
 	MemoryContext old = MemoryContextSwitchTo(build->row_context);
-	const IndexedValue value = value_from_datum(build->format, pages::detoasted(build->toast, values[0]));
+	const IndexedValue value = value_from_datum(build->format, pg::detoasted(build->toast, values[0]));
 	const uint32 unindexed = unindexed_kind(build->format, value);
 	if (unindexed == 0) {
 		add_row(build, row_of(*tid), value_in_index(build->format, value).value);
@@ -631,10 +631,10 @@ void build_callback(Relation, ItemPointer tid, Datum *values, bool *isnull, bool
 double load_table(Build *build, Relation heap, IndexInfo *index_info)
 {
 	pgstat_progress_update_param(PROGRESS_CREATEIDX_SUBPHASE, kPhaseLoad);
-	build->toast = pages::open_toast_values(pages::ToastUse::kOnePass);
+	build->toast = pg::open_toast_values(pg::ToastUse::kOnePass);
 	const double rows =
 		table_index_build_scan(heap, build->index, index_info, true, true, build_callback, build, nullptr);
-	pages::close_toast_values(build->toast);
+	pg::close_toast_values(build->toast);
 	return rows;
 }
 

@@ -20,6 +20,7 @@ extern "C" {
 #include "hnsw/pages/pages.h"
 #include "pages/buffer_reuse.h"
 #include "pg/injection.h"
+#include "pg/storage/toast.h"
 
 namespace vecext::hnsw {
 
@@ -156,22 +157,11 @@ Bitmapset *columns_read(const IndexInfo *info)
 	return columns;
 }
 
-/* Beforehand, so that fetch_value() waits for no relation while it has a page locked. */
-void lock_toast(Relation table)
-{
-	if (!OidIsValid(table->rd_rel->reltoastrelid))
-		return;
-	Relation toast = table_open(table->rd_rel->reltoastrelid, AccessShareLock);
-	Relation *indexes;
-	int count;
-	toast_open_indexes(toast, AccessShareLock, &indexes, &count);
-	toast_close_indexes(indexes, count, NoLock);
-	table_close(toast, NoLock);
-}
-
 uint32 marks_without_rows(Relation table, Relation index, uint32 marks, BufferAccessStrategy strategy)
 {
-	lock_toast(table);
+	/* Beforehand, so that fetch_value() waits for no relation while it has a page locked. */
+	if (OidIsValid(table->rd_rel->reltoastrelid))
+		pg::lock_toast_index(table->rd_rel->reltoastrelid);
 	IndexInfo *info = BuildIndexInfo(index);
 	EState *estate = CreateExecutorState();
 	TableReview review = {

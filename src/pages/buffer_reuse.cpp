@@ -14,7 +14,8 @@ extern "C" {
 }
 
 #include "pages/placement.h"
-#include "pg/buffer_pool.h"
+#include "pg/storage/buffer_pool.h"
+#include "pg/storage/toast.h"
 
 namespace vecext::pages {
 
@@ -88,7 +89,7 @@ BufferReuse *begin_buffer_reuse(Relation relation)
 	add_file(reuse, table);
 	if (const Oid toast = toast_of(table); toast != InvalidOid) {
 		add_file(reuse, toast);
-		add_file(reuse, toast_get_valid_index(toast, AccessShareLock));
+		add_file(reuse, pg::lock_toast_index(toast));
 	}
 	return reuse;
 }

@@ -40,7 +40,7 @@ HeapValues *open_heap_values(Relation heap, Relation index, Snapshot snapshot)
 	values->index_info = BuildIndexInfo(index);
 	values->source = source_column(heap, values->index_info);
 	values->estate = CreateExecutorState();
-	values->toast = open_toast_values();
+	values->toast = pg::open_toast_values();
 	return values;
 }
 
@@ -111,7 +111,7 @@ void read_rows_ahead(HeapValues *values, std::span<const ItemPointerData> tids)
 		if (is_null)
 			continue;
 		/* Rows with vectors of their own are read once. */
-		if (!is_plain_in_toast(stored, &pointers[count]))
+		if (!pg::is_in_toast(stored, &pointers[count]))
 			break;
 		count++;
 	}

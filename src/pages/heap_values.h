@@ -8,7 +8,8 @@
  */
 #pragma once
 
-#include "pages/toast_values.h"
+#include "pages/table_fetch.h"
+#include "pg/storage/toast.h"
 
 extern "C" {
 #include "nodes/execnodes.h"
@@ -21,7 +22,7 @@ struct HeapValues {
 	TableFetch rows;
 	IndexInfo *index_info;
 	EState *estate;
-	ToastValues *toast;
+	pg::ToastValues *toast;
 	AttrNumber source; /* the column that values are read or computed from; 0 unless it is one of variable length */
 };
 

@@ -28,7 +28,7 @@ PGDLLEXPORT void vecext_loader_main(Datum argument);
 #include "pages/locks.h"
 #include "pages/merge_worker.h"
 #include "pages/placed_files.h"
-#include "pg/buffer_pool.h"
+#include "pg/storage/buffer_pool.h"
 
 namespace vecext::pages {
 

@@ -27,7 +27,7 @@ PGDLLEXPORT void vecext_placement_keeper_main(Datum argument);
 
 #include "pages/loader.h"
 #include "pages/placed_files.h"
-#include "pg/buffer_pool.h"
+#include "pg/storage/buffer_pool.h"
 
 namespace vecext::pages {
 

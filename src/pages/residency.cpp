@@ -14,7 +14,7 @@ extern "C" {
 
 #include "pages/kernel_cache.h"
 #include "pages/placed_files.h"
-#include "pg/buffer_pool.h"
+#include "pg/storage/buffer_pool.h"
 
 namespace vecext::pages {
 

@@ -19,7 +19,7 @@ extern "C" {
 #include "utils/jsonb.h"
 }
 
-#include "pg/detoast.h"
+#include "pg/storage/toast.h"
 #include "vecext/filter/json.h"
 
 namespace vecext::payload {

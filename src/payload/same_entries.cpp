@@ -66,7 +66,7 @@ struct IndexedValues {
 	}
 };
 
-bool have_same_results(const RowChange &change, IndexInfo *index, EState *executor)
+bool have_same_results(const pg::RowChange &change, IndexInfo *index, EState *executor)
 {
 	const IndexedValues before(index, change.before, executor), after(index, change.after, executor);
 	for (int i = 0, expression = 0; i < index->ii_NumIndexAttrs; i++) {
@@ -84,7 +84,7 @@ bool have_same_results(const RowChange &change, IndexInfo *index, EState *execut
 }
 
 /* Only for a valid index, whose predicate cannot fail on the old row. */
-bool keeps_predicate(const RowChange &change, IndexInfo *index, EState *executor)
+bool keeps_predicate(const pg::RowChange &change, IndexInfo *index, EState *executor)
 {
 	if (index->ii_PredicateState == nullptr)
 		index->ii_PredicateState = ExecPrepareQual(index->ii_Predicate, executor);
@@ -106,7 +106,7 @@ Jsonb *payload_in_slot(TupleTableSlot *row, AttrNumber column)
 
 } /* namespace */
 
-bool keeps_index_entries(const RowChange &change, const ResultRelInfo *target, EState *executor)
+bool keeps_index_entries(const pg::RowChange &change, const ResultRelInfo *target, EState *executor)
 {
 	Jsonb *before = payload_in_slot(change.before, change.column),
 		  *after = payload_in_slot(change.after, change.column);

@@ -3,20 +3,11 @@
  */
 #pragma once
 
-#include "pg/compat.h"
-
-extern "C" {
-#include "nodes/execnodes.h"
-}
+#include "pg/storage/hot_updates.h"
 
 namespace vecext::payload {
 
-struct RowChange {
-	TupleTableSlot *before, *after;
-	AttrNumber column; /* of type jsonb; no other indexed column differs */
-};
-
 /* False if in doubt. The target's indexes must be open. It allocates in the current memory context. */
-bool keeps_index_entries(const RowChange &change, const ResultRelInfo *target, EState *executor);
+bool keeps_index_entries(const pg::RowChange &change, const ResultRelInfo *target, EState *executor);
 
 } /* namespace vecext::payload */

@@ -45,7 +45,6 @@ extern "C" {
 #include "access/relscan.h"
 #include "access/stratnum.h"
 #include "access/sysattr.h"
-#include "access/toast_internals.h"
 #include "access/xloginsert.h"
 #include "access/xlogreader.h"
 #include "catalog/pg_class.h"
@@ -352,16 +351,6 @@ inline IndexScanDesc begin_index_scan(Relation heap, Relation index, Snapshot sn
 	return index_beginscan(heap, index, snapshot, nullptr, nkeys, norderbys);
 #else
 	return index_beginscan(heap, index, snapshot, nkeys, norderbys);
-#endif
-}
-
-/* Makes a snapshot that sees values of TOAST relations. */
-inline void fill_toast_snapshot(Snapshot snapshot)
-{
-#if PG_VERSION_NUM >= 180000
-	*snapshot = *get_toast_snapshot();
-#else
-	init_toast_snapshot(snapshot);
 #endif
 }
 

@@ -14,7 +14,7 @@ extern "C" {
 #include "foreign/local_reads.h"
 #include "foreign/options.h"
 #include "foreign/paths.h"
-#include "payload/hot_updates.h"
+#include "pg/storage/hot_updates.h"
 #include "payload/payload_outdated.h"
 #include "payload/read/listing.h"
 #include "search/plan/unread_distance.h"

@@ -1,7 +1,7 @@
 /*
- * settings.cpp: the settings that show and force the instruction sets of the kernels.
+ * settings.cpp: see settings.h.
  *
- * The last bits of a float distance depend on the set, and the SQL functions are IMMUTABLE.
+ * The last bits of a float distance depend on the instruction set, and the SQL functions are IMMUTABLE.
  * So distances have a setting of their own, which ordinary users cannot change.
  */
 #include "pg/compat.h"
@@ -11,6 +11,7 @@ extern "C" {
 }
 
 #include "pg/settings.h"
+#include "pg/storage/shortcuts.h"
 #include "vecext/mixed_kernels.h"
 
 namespace vecext::pg {
@@ -77,6 +78,9 @@ void define_settings()
 	DefineCustomEnumVariable("vecext.simd", "Instruction set of all kernels but float distances.",
 							 "\"auto\" takes the best one that the CPU has; the setting shows the one in use.",
 							 &simd_setting, kAuto, simd_choices, PGC_USERSET, 0, check_simd, assign_simd, show_simd);
+	DefineCustomBoolVariable("vecext.storage_shortcuts", "Lets vecext use the internals of PostgreSQL's storage.",
+							 "Without them it gives the same answers more slowly.", &storage_shortcuts, true, PGC_SUSET,
+							 GUC_EXPLAIN, nullptr, nullptr, nullptr);
 }
 
 } /* namespace vecext::pg */

@@ -7,7 +7,7 @@
 
 namespace vecext::pg {
 
-/* Defines vecext.simd and vecext.distance_simd. Called once, from _PG_init. */
+/* Defines vecext.simd, vecext.distance_simd and vecext.storage_shortcuts. Called once, from _PG_init. */
 void define_settings();
 
 } /* namespace vecext::pg */

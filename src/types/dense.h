@@ -21,7 +21,7 @@
 
 #include "pg/compat.h"
 
-#include "pg/detoast.h"
+#include "pg/storage/toast.h"
 #include "pg/error.h"
 #include "vecext/dense.h"
 #include "vecext/kernels.h"

@@ -9,7 +9,7 @@
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/page_graph.h"
 #include "pages/inspect.h"
-#include "pg/buffer_pool.h"
+#include "pg/storage/buffer_pool.h"
 
 namespace vecext::hnsw {
 

@@ -6,10 +6,6 @@
 
 #include "hnsw/pages/page_graph.h"
 
-extern "C" {
-#include "storage/buf_internals.h"
-}
-
 #include "hnsw/pages/value_pages.h"
 #include "pg/read_ahead.h"
 #include "vecext/hnsw/rounded_value.h"
@@ -145,7 +141,7 @@ template <int kCache = kFirstCache> void prefetch_bytes(const char *from, Size b
 void prefetch_page(Buffer buffer)
 {
 	const char *page = BufferGetPage(buffer);
-	__builtin_prefetch(GetBufferDescriptor(buffer - 1), 1);
+	pg::prefetch_descriptor(buffer);
 	__builtin_prefetch(page + BLCKSZ - sizeof(PageOpaque));
 }
 
@@ -241,7 +237,7 @@ void PageGraph::fetch_codes(const uint32 *ids, uint32 count, UnpinnedCode *codes
 	for (uint32 i = 0; i < count; i++)
 		if (codes[i].bytes != nullptr) {
 			prefetch_bytes<kSecondCache>(codes[i].bytes, layout().value_bytes);
-			pg::touch(GetBufferDescriptor(codes[i].buffer - 1));
+			pg::touch_descriptor(codes[i].buffer);
 		}
 }
 

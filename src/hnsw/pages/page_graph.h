@@ -12,7 +12,7 @@
 #include "hnsw/pages/index_handle.h"
 
 #include "pg/injection.h"
-#include "pg/recent_buffers.h"
+#include "pg/storage/recent_buffers.h"
 #include "vecext/hnsw/search.h"
 
 namespace vecext::hnsw {

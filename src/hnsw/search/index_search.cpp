@@ -298,7 +298,7 @@ void destroy_search(IndexSearch *search)
 	if (search->table.values != nullptr)
 		pages::close_heap_values(search->table.values);
 	if (search->table.toast != nullptr)
-		pages::close_toast_values(search->table.toast);
+		pg::close_toast_values(search->table.toast);
 	MemoryContextDelete(search->table.context);
 	MemoryContextDelete(search->reader.context);
 	MemoryContextDelete(search->reader.handle_context);

@@ -43,11 +43,11 @@ float bound_of_rounded(const IndexReader &reader, const PreparedQuery &query, fl
 	}
 }
 
-pages::ToastValues *toast_values(TableValues &table)
+pg::ToastValues *toast_values(TableValues &table)
 {
 	if (table.toast == nullptr) {
 		MemoryContext caller = MemoryContextSwitchTo(table.context);
-		table.toast = pages::open_toast_values();
+		table.toast = pg::open_toast_values();
 		MemoryContextSwitchTo(caller);
 	}
 	return table.toast;

@@ -19,7 +19,7 @@ struct TableValues {
 	Relation heap;
 	Snapshot snapshot;
 	pages::HeapValues *values; /* opened at first use */
-	pages::ToastValues *toast; /* likewise; for rows whose values the caller has */
+	pg::ToastValues *toast;    /* likewise; for rows whose values the caller has */
 	MemoryContext context;     /* of both */
 };
 

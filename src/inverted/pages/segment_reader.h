@@ -4,7 +4,7 @@
 #pragma once
 
 #include "inverted/pages/pages.h"
-#include "pg/recent_buffers.h"
+#include "pg/storage/recent_buffers.h"
 
 namespace vecext::inverted {
 

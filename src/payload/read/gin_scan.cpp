@@ -1,9 +1,7 @@
 /*
  * gin_scan.cpp: see gin_scan.h.
  *
- * Pages of the entry tree are never deleted, and a split moves keys to the right. So a link stays good after
- * its page is released. There are no left links: a backward scan descends again for each leaf.
- * Pending pages and pages of posting trees can be deleted, so one stays locked until the next one is.
+ * The entry tree has no left links, so a backward scan descends again for each leaf.
  */
 #include <algorithm>
 #include <cmath>
@@ -16,16 +14,11 @@ extern "C" {
 #include "storage/predicate.h"
 }
 
-#include "pg/recent_buffers.h"
-
 namespace vecext::payload {
 
 namespace {
 
-IndexTuple tuple_at(Page page, OffsetNumber offset)
-{
-	return reinterpret_cast<IndexTuple>(PageGetItem(page, PageGetItemId(page, offset)));
-}
+static_assert(kOffsetBits == pg::gin::kOffsetBits);
 
 template <class T> int three_way(T a, T b)
 {
@@ -45,23 +38,6 @@ int compare_bytes(std::string_view a, std::string_view b)
 	return a.compare(b);
 }
 
-/* Seven bits a byte, the lowest first. */
-[[gnu::always_inline]] inline uint64 read_varbyte(const unsigned char *&at, const unsigned char *end)
-{
-	constexpr int kLastShift = 42;
-	/* Lengths vary at random, so the usual ones take no branch. */
-	if (end - at >= 3 && (at[0] & at[1] & at[2] & 0x80) == 0) {
-		const uint32 has_second = at[0] >> 7, has_third = has_second & at[1] >> 7;
-		const uint32 value = (at[0] & 0x7fU) | (at[1] & 0x7fU & -has_second) << 7 | (at[2] & -has_third) << 14;
-		at += 1 + has_second + has_third;
-		return value;
-	}
-	uint64 value = *at & 0x7f;
-	for (int shift = 7; (*at++ & 0x80) != 0 && shift <= kLastShift; shift += 7)
-		value |= uint64{*at & 0x7fU} << shift;
-	return value;
-}
-
 /* Both are sorted. */
 bool have_common_row(std::span<const Posting> few, std::span<const Posting> many)
 {
@@ -74,27 +50,10 @@ bool have_common_row(std::span<const Posting> few, std::span<const Posting> many
 	return false;
 }
 
-/* The last byte of each difference lacks the high bit. */
-uint32 length_of_list(const GinPostingList *list)
-{
-	constexpr uint64 kLowBits = 0x0101010101010101;
-	uint32 length = 1, i = 0;
-	for (uint64 words[4]; i + sizeof words <= list->nbytes; i += sizeof words) {
-		memcpy(words, list->bytes + i, sizeof words);
-		uint64 ends = 0;
-		for (const uint64 word : words)
-			ends += ~word >> 7 & kLowBits;
-		length += ends * kLowBits >> 56;
-	}
-	for (; i < list->nbytes; i++)
-		length += list->bytes[i] < 0x80;
-	return length;
-}
-
 } /* namespace */
 
 GinScan::GinScan(PayloadTable &table, const PayloadIndex &index, Gives gives)
-	: table_(table), index_(index.relation), type_(index.field.type), gives_(gives)
+	: table_(table), index_(index.relation), type_(index.field.type), gives_(gives), tree_(index.relation)
 {
 	keys_context_ = AllocSetContextCreate(CurrentMemoryContext, "payload keys", ALLOCSET_DEFAULT_SIZES);
 	leaf_keys_.reserve(BLCKSZ);
@@ -104,21 +63,20 @@ GinScan::GinScan(PayloadTable &table, const PayloadIndex &index, Gives gives)
 
 void GinScan::end()
 {
-	leave_tree();
+	tree_.end();
 	MemoryContextDelete(keys_context_);
 }
 
 /* ---- keys ---- */
 
 /* Keys are too short to be compressed. */
-GinScan::Key GinScan::key_at(Page page, OffsetNumber offset) const
+GinScan::Key GinScan::key_at(EntryPage page, OffsetNumber offset) const
 {
-	const IndexTupleData *tuple = tuple_at(page, offset);
-	const char *data = reinterpret_cast<const char *>(tuple) + IndexInfoFindDataOffset(tuple->t_info);
-	Key key;
-	if ((tuple->t_info & INDEX_NULL_MASK) != 0)
-		key.category = static_cast<GinNullCategory>(*data);
-	else if (filter::has_byte_keys(type_))
+	const char *data = page[offset].key();
+	Key key = {{}, page[offset].category()};
+	if (key.category != Category::kKey)
+		return key;
+	if (filter::has_byte_keys(type_))
 		key.value.bytes = view_of(reinterpret_cast<const text *>(data));
 	else if (type_ == filter::FieldType::kFloat)
 		memcpy(&key.value.number, data, sizeof key.value.number);
@@ -138,7 +96,7 @@ filter::IndexKey lasting_key(filter::IndexKey key, MemoryContext context)
 
 int GinScan::compare(const Key &a, const Key &b) const
 {
-	if (a.category != GIN_CAT_NORM_KEY || b.category != GIN_CAT_NORM_KEY)
+	if (a.category != Category::kKey || b.category != Category::kKey)
 		return three_way(a.category, b.category);
 	if (filter::has_byte_keys(type_))
 		return compare_bytes(a.value.bytes, b.value.bytes);
@@ -203,7 +161,7 @@ void GinScan::start(const Key &from, const filter::LookupKey *lookup, bool backw
 
 bool GinScan::next_key()
 {
-	leave_tree();
+	tree_.end();
 	while (entries_.empty() && has_more_leaves_)
 		read_leaf();
 	if (entries_.empty() && pending_.empty())
@@ -215,6 +173,8 @@ bool GinScan::next_key()
 		unread_ = {pending_[0].key, 0, 0, InvalidBlockNumber};
 	}
 	key_ = unread_.key;
+	tree_.start(unread_.tree);
+	last_of_tree_ = 0;
 	weight_ = 1;
 	pending_rows_.clear();
 	pending_count_ = 0;
@@ -239,24 +199,21 @@ std::span<const Posting> GinScan::next_rows()
 		std::span<Posting> rows(leaf_rows_.begin() + unread_.first, unread_.end - unread_.first);
 		unread_.first = unread_.end;
 		weight_ = rows.empty() ? weight_ : unread_.weight;
-		if (unread_.tree != InvalidBlockNumber || tree_leaf_ != InvalidBuffer)
+		if (tree_.has_more())
 			rows = read_tree_leaf();
 		if (!joins_keys_ && !pending_rows_.empty() &&
 			have_common_row({pending_rows_.begin(), pending_rows_.size()}, rows))
 			rows = {rows.begin(), std::remove_if(rows.begin(), rows.end(), was_pending)};
-		if (!rows.empty() || tree_leaf_ == InvalidBuffer)
+		if (!rows.empty() || !tree_.has_more())
 			return rows;
 	}
 }
 
 /* ---- the pending list and the entry tree ---- */
 
-Buffer GinScan::lock_page(BlockNumber block) const
+GinScan::EntryPage GinScan::lock_page(BlockNumber block) const
 {
-	const Buffer buffer = ReadBuffer(index_, block);
-	LockBuffer(buffer, GIN_SHARE);
-	pg::check_page_age(index_, BufferGetPage(buffer), GetActiveSnapshot());
-	return buffer;
+	return EntryPage(pg::gin::lock_block(index_, block, GetActiveSnapshot()));
 }
 
 /* Most repeated keys share one entry, which spares sorting them. `places` are hints into pending_, by a hash. */
@@ -274,18 +231,13 @@ void GinScan::count_pending(const Key &key, std::span<uint32> places)
 /* Calls visit(key, row) while the entry's page is locked. */
 template <class Visit> void GinScan::visit_pending(Visit visit)
 {
-	Buffer buffer = lock_page(GIN_METAPAGE_BLKNO);
-	for (BlockNumber block = GinPageGetMeta(BufferGetPage(buffer))->head; block != InvalidBlockNumber;) {
-		UnlockReleaseBuffer(std::exchange(buffer, lock_page(block)));
-		Page page = BufferGetPage(buffer);
-		const OffsetNumber last = PageGetMaxOffsetNumber(page);
+	pg::gin::for_each_pending_page(index_, GetActiveSnapshot(), [&](EntryPage page) {
+		const OffsetNumber last = page.last();
 		for (OffsetNumber offset = FirstOffsetNumber; offset <= last; offset++)
-			if (const Row row = row_at(tuple_at(page, offset)->t_tid); table_.may_have(row))
+			if (const Row row = row_at(page[offset].pending_row()); table_.may_have(row))
 				visit(key_at(page, offset), row);
 		cost_ += last * kPostingCost;
-		block = GinPageGetOpaque(page)->rightlink;
-	}
-	UnlockReleaseBuffer(buffer);
+	});
 }
 
 void GinScan::read_pending()
@@ -342,7 +294,7 @@ void GinScan::take_expected()
 }
 
 /* Returns `end` if all keys before that offset are below. */
-OffsetNumber GinScan::first_not_below(Page page, OffsetNumber end, const Key &key) const
+OffsetNumber GinScan::first_not_below(EntryPage page, OffsetNumber end, const Key &key) const
 {
 	OffsetNumber low = FirstOffsetNumber;
 	while (low < end) {
@@ -356,31 +308,30 @@ OffsetNumber GinScan::first_not_below(Page page, OffsetNumber end, const Key &ke
 }
 
 /* On an inner page: adds the children after this one that lie wholly within the lookup. */
-void GinScan::foresee_leaves(Page page, OffsetNumber child)
+void GinScan::foresee_leaves(EntryPage page, OffsetNumber child)
 {
-	const OffsetNumber last = PageGetMaxOffsetNumber(page);
+	const OffsetNumber last = page.last();
 	key_leaves_ahead_ *= last;
 	while (++child < last && match(key_at(page, child)) != filter::KeyMatch::kBeyond)
 		key_leaves_ahead_++;
 }
 
 /* Returns the locked leaf of a key. A backward scan goes on from the greatest key to the left of it. */
-Buffer GinScan::descend(Key key)
+GinScan::EntryPage GinScan::descend(Key key)
 {
 	cost_ += kDescentCost;
 	has_more_leaves_ = false;
-	for (BlockNumber block = GIN_ROOT_BLKNO;;) {
-		const Buffer buffer = lock_page(block);
-		Page page = BufferGetPage(buffer);
-		OffsetNumber passed = PageGetMaxOffsetNumber(page);
-		if (!GinPageRightMost(page) && compare(key_at(page, passed), key) < 0) {
-			block = GinPageGetOpaque(page)->rightlink;
-		} else if (GinPageIsLeaf(page)) {
-			return buffer;
+	for (BlockNumber block = pg::gin::kRootBlock;;) {
+		const EntryPage page = lock_page(block);
+		OffsetNumber passed = page.last();
+		if (page.right() != InvalidBlockNumber && compare(key_at(page, passed), key) < 0) {
+			block = page.right();
+		} else if (page.is_leaf()) {
+			return page;
 		} else {
 			/* A downlink has its child's greatest key, except for the last one of a level. */
 			passed = first_not_below(page, passed, key) - 1;
-			block = GinGetDownlink(tuple_at(page, passed + 1));
+			block = page[passed + 1].child();
 			if (lookup_ != nullptr)
 				foresee_leaves(page, passed + 1);
 		}
@@ -388,7 +339,7 @@ Buffer GinScan::descend(Key key)
 			from_ = copy_of(key_at(page, passed));
 			has_more_leaves_ = true;
 		}
-		UnlockReleaseBuffer(buffer);
+		page.release();
 	}
 }
 
@@ -396,9 +347,8 @@ void GinScan::read_leaf()
 {
 	CHECK_FOR_INTERRUPTS();
 	const Key from = from_;
-	const Buffer buffer = next_leaf_ != InvalidBlockNumber ? lock_page(next_leaf_) : descend(from);
-	Page page = BufferGetPage(buffer);
-	const OffsetNumber end = PageGetMaxOffsetNumber(page) + 1;
+	const EntryPage page = next_leaf_ != InvalidBlockNumber ? lock_page(next_leaf_) : descend(from);
+	const OffsetNumber end = page.last() + 1;
 	key_leaves_ahead_ = std::max(key_leaves_ahead_ - 1, 0.0);
 	leaf_keys_.clear();
 	leaf_rows_.clear();
@@ -406,150 +356,98 @@ void GinScan::read_leaf()
 	const auto is_sought = [&](OffsetNumber at) { return match(key_at(page, at)) == filter::KeyMatch::kMatch; };
 	const bool is_within_range = lookup_ != nullptr && lookup_->kind == filter::LookupKey::kRange && offset < end &&
 								 is_sought(offset) && is_sought(end - 1);
-	if (is_within_range || (lookup_ == nullptr && from.category == GIN_CAT_NORM_KEY))
-		for (Size line = 0; line < BLCKSZ; line += pg::kCacheLine) /* entries lie in the order of their insertion */
-			__builtin_prefetch(page + line);
+	if (is_within_range || (lookup_ == nullptr && from.category == Category::kKey))
+		page.prefetch(); /* entries lie in the order of their insertion */
 	while (is_within_range && joins_keys_ && offset < end)
 		offset = join_entries(page, offset, end);
 	for (; offset < end; offset++) {
-		if (is_within_range && one_in_ > 1 && offset + 1 < end &&
-			leave_out(tuple_at(page, offset), tuple_at(page, offset + 1)))
+		if (is_within_range && one_in_ > 1 && offset + 1 < end && leave_out(page[offset], page[offset + 1]))
 			continue;
 		/* The last key stays, so that the caller can give up. */
-		if (candidates_ != nullptr && lookup_ == nullptr && offset + 1 < end && lacks_candidate(tuple_at(page, offset)))
+		if (candidates_ != nullptr && lookup_ == nullptr && offset + 1 < end && lacks_candidate(page[offset]))
 			continue;
 		const Key key = key_at(page, offset);
 		const filter::KeyMatch found = match(key);
 		if (found == filter::KeyMatch::kBeyond || (backward_ && compare(key, from) > 0))
 			break;
 		if (found == filter::KeyMatch::kMatch)
-			add_entry(key, tuple_at(page, offset));
+			add_entry(key, page[offset]);
 		cost_ += kKeyCost;
 	}
 	if (!backward_) {
 		std::reverse(entries_.begin(), entries_.end());
-		next_leaf_ = GinPageGetOpaque(page)->rightlink;
+		next_leaf_ = page.right();
 		has_more_leaves_ = offset == end && next_leaf_ != InvalidBlockNumber;
 	}
-	UnlockReleaseBuffer(buffer);
+	page.release();
 }
 
 /* Adds one entry for the keys up to the next posting tree, and returns the offset after them. */
-OffsetNumber GinScan::join_entries(Page page, OffsetNumber first, OffsetNumber end)
+OffsetNumber GinScan::join_entries(EntryPage page, OffsetNumber first, OffsetNumber end)
 {
-	add_entry(key_at(page, first), tuple_at(page, first));
+	add_entry(key_at(page, first), page[first]);
 	OffsetNumber offset = first + 1;
 	if (entries_.back().tree != InvalidBlockNumber)
 		return offset;
-	for (; offset < end && !GinIsPostingTree(tuple_at(page, offset)); offset++) {
-		IndexTuple tuple = tuple_at(page, offset);
-		const auto *list = reinterpret_cast<const GinPostingList *>(GinGetPosting(tuple));
-		if (GinGetNPosting(tuple) > 0)
-			decode(list, list->nbytes, 0, leaf_rows_);
-	}
+	for (; offset < end && !page[offset].has_tree(); offset++)
+		if (page[offset].list_length() > 0)
+			decode(page[offset].list(), page[offset].list().bytes(), 0, leaf_rows_);
 	entries_.back().end = leaf_rows_.size();
 	cost_ += (offset - first) * kKeyCost;
 	return offset;
 }
 
 /* The next key that is given stands for those that were left out, so it must have a list of its own. */
-bool GinScan::leave_out(IndexTuple tuple, IndexTuple next)
+bool GinScan::leave_out(pg::gin::Entry tuple, pg::gin::Entry next)
 {
-	if (GinIsPostingTree(tuple) || GinIsPostingTree(next) || GinGetNPosting(next) == 0 ||
-		left_out_ + GinGetNPosting(tuple) >= one_in_)
+	if (tuple.has_tree() || next.list_length() == 0 || left_out_ + tuple.list_length() >= one_in_)
 		return false;
-	left_out_ += GinGetNPosting(tuple);
+	left_out_ += tuple.list_length();
 	return true;
 }
 
-bool GinScan::lacks_candidate(IndexTuple tuple)
+bool GinScan::lacks_candidate(pg::gin::Entry tuple)
 {
-	if (GinIsPostingTree(tuple) || GinGetNPosting(tuple) == 0)
+	const auto is_candidate = [this](Row row) { return table_.may_have(row) && candidates_->has(row); };
+	if (tuple.list_length() == 0 || tuple.list().any_row(tuple.list().bytes(), is_candidate))
 		return false;
-	const auto *list = reinterpret_cast<const GinPostingList *>(GinGetPosting(tuple));
-	const unsigned char *at = list->bytes, *end = at + list->nbytes;
-	for (Row row = row_at(list->first); !table_.may_have(row) || !candidates_->has(row); row += read_varbyte(at, end))
-		if (at >= end) {
-			cost_ += GinGetNPosting(tuple) * kPostingCost;
-			return true;
-		}
-	return false;
+	cost_ += tuple.list_length() * kPostingCost;
+	return true;
 }
 
-void GinScan::add_entry(const Key &key, IndexTuple tuple)
+void GinScan::add_entry(const Key &key, pg::gin::Entry tuple)
 {
 	Entry entry = {key, leaf_rows_.size(), 0, InvalidBlockNumber};
 	const size_t size = key.value.bytes.copy(leaf_keys_.end(), BLCKSZ - leaf_keys_.size());
 	entry.key.value.bytes = {leaf_keys_.end(), size};
 	leaf_keys_.resize(leaf_keys_.size() + size);
-	if (GinIsPostingTree(tuple)) {
-		entry.tree = GinGetPostingTree(tuple);
-	} else if (gives_ != Gives::kCounts && GinGetNPosting(tuple) > 0) {
-		const auto *list = reinterpret_cast<const GinPostingList *>(GinGetPosting(tuple));
-		decode(list, list->nbytes, 0, leaf_rows_);
+	if (tuple.has_tree()) {
+		entry.tree = tuple.tree();
+	} else if (gives_ != Gives::kCounts && tuple.list_length() > 0) {
+		decode(tuple.list(), tuple.list().bytes(), 0, leaf_rows_);
 		if (left_out_ > 0)
-			entry.weight += static_cast<double>(std::exchange(left_out_, 0)) / GinGetNPosting(tuple);
+			entry.weight += static_cast<double>(std::exchange(left_out_, 0)) / tuple.list_length();
 	}
-	entry.end = gives_ == Gives::kCounts && !GinIsPostingTree(tuple) ? GinGetNPosting(tuple) : leaf_rows_.size();
+	entry.end = gives_ == Gives::kCounts && !tuple.has_tree() ? tuple.list_length() : leaf_rows_.size();
 	entries_.push_back(entry);
 }
 
 /* ---- rows ---- */
 
-/* A list has its first row, and then the differences, of which about `bytes` are read. Its page must be locked. */
-void GinScan::decode(const GinPostingList *list, uint32 bytes, Row after, ArenaVector<Posting> &rows)
+/* Reads about `bytes` of a list. Its page must be locked. */
+void GinScan::decode(pg::gin::PostingList list, uint32 bytes, Row after, ArenaVector<Posting> &rows)
 {
-	if (const uint32 most = rows.size() + list->nbytes + 1; most > rows.capacity())
+	if (const uint32 most = rows.size() + list.bytes() + 1; most > rows.capacity())
 		rows.reserve(2 * most);
 	const bool asks_map = gives_ == Gives::kRows;
 	Posting *out = rows.end();
-	const unsigned char *at = list->bytes, *end = at + list->nbytes, *enough = at + bytes;
-	for (Row row = row_at(list->first);; row += read_varbyte(at, end)) {
+	list.any_row(bytes, [&](Row row) {
 		if (row > after && table_.may_have(row))
 			*out++ = {row << 1 | (asks_map && table_.is_all_visible(block_of(row)))};
-		if (at >= enough)
-			break;
-	}
+		return false;
+	});
 	cost_ += static_cast<double>(out - rows.end()) * kPostingCost;
 	rows.resize(out - rows.begin());
-}
-
-/* Locks the first leaf. The leftmost pages are never deleted. */
-void GinScan::enter_tree(BlockNumber root)
-{
-	last_of_tree_ = 0;
-	leaves_ahead_ = 1;
-	tree_leaf_ = lock_page(root);
-	while (!GinPageIsLeaf(BufferGetPage(tree_leaf_))) {
-		leaves_ahead_ *= GinPageGetOpaque(BufferGetPage(tree_leaf_))->maxoff;
-		const BlockNumber child =
-			PostingItemGetBlockNumber(GinDataPageGetPostingItem(BufferGetPage(tree_leaf_), FirstOffsetNumber));
-		UnlockReleaseBuffer(tree_leaf_);
-		tree_leaf_ = lock_page(child);
-	}
-}
-
-/* Visits the lists of the next leaf while it is locked. */
-template <class Visit> void GinScan::visit_tree_leaf(Visit visit)
-{
-	CHECK_FOR_INTERRUPTS();
-	if (tree_leaf_ == InvalidBuffer) {
-		enter_tree(std::exchange(unread_.tree, InvalidBlockNumber));
-	} else {
-		LockBuffer(tree_leaf_, GIN_SHARE);
-		tree_leaf_ = ginStepRight(tree_leaf_, index_, GIN_SHARE);
-	}
-	Page page = BufferGetPage(tree_leaf_);
-	pg::check_page_age(index_, page, GetActiveSnapshot());
-	leaves_ahead_--;
-	GinPostingList *list = GinDataLeafPageGetPostingList(page);
-	const char *end = reinterpret_cast<char *>(list) + GinDataLeafPageGetPostingListSize(page);
-	for (; !GinPageIsDeleted(page) && reinterpret_cast<char *>(list) < end; list = GinNextPostingListSegment(list))
-		visit(list);
-	const bool is_last = GinPageRightMost(page);
-	LockBuffer(tree_leaf_, GIN_UNLOCK);
-	if (is_last)
-		leave_tree();
 }
 
 /* A split may have moved rows of the last leaf to this one. They are skipped. */
@@ -557,9 +455,9 @@ std::span<Posting> GinScan::read_tree_leaf()
 {
 	tree_rows_.clear();
 	double entries = 0;
-	visit_tree_leaf([&](const GinPostingList *list) {
-		decode(list, list->nbytes / one_in_, last_of_tree_, tree_rows_);
-		entries += one_in_ > 1 ? length_of_list(list) : 0;
+	tree_.visit_leaf([&](pg::gin::PostingList list) {
+		decode(list, list.bytes() / one_in_, last_of_tree_, tree_rows_);
+		entries += one_in_ > 1 ? list.length() : 0;
 	});
 	weight_ = std::max(entries / std::max(tree_rows_.size(), 1U), 1.0);
 	if (!tree_rows_.empty())
@@ -570,22 +468,16 @@ std::span<Posting> GinScan::read_tree_leaf()
 uint64 GinScan::count_entries()
 {
 	uint64 count = pending_count_ + unread_.end - unread_.first;
-	while (unread_.tree != InvalidBlockNumber || tree_leaf_ != InvalidBuffer)
-		visit_tree_leaf([&](const GinPostingList *list) { count += length_of_list(list); });
+	while (tree_.has_more())
+		tree_.visit_leaf([&](pg::gin::PostingList list) { count += list.length(); });
 	return count;
 }
 
 double GinScan::cost_ahead() const
 {
 	constexpr double kKeyLeafCost = 200 * (kKeyCost + kPostingCost);
-	const double rows = tree_leaf_ != InvalidBuffer ? std::max(leaves_ahead_, 0.0) * tree_rows_.size() : 0;
+	const double rows = tree_.leaves_ahead() * tree_rows_.size();
 	return rows * kPostingCost + (has_more_leaves_ ? key_leaves_ahead_ * kKeyLeafCost : 0);
-}
-
-void GinScan::leave_tree()
-{
-	if (tree_leaf_ != InvalidBuffer)
-		ReleaseBuffer(std::exchange(tree_leaf_, InvalidBuffer));
 }
 
 } /* namespace vecext::payload */

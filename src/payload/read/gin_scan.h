@@ -1,17 +1,14 @@
 /*
  * gin_scan.h: reads the keys of a payload index in order, each with its rows.
  *
- * PostgreSQL's own scans of GIN give only a bitmap. This one reads the pages (src/backend/access/gin/README).
+ * PostgreSQL's own scans of GIN give only a bitmap. This one reads the pages (pg/storage/gin_pages.h).
  * It reads the pending list first, so it misses no row that moves into the tree meanwhile. A row comes once
  * for each of its keys. No page is locked between calls.
  */
 #pragma once
 
 #include "payload/read/table.h"
-
-extern "C" {
-#include "access/gin_private.h"
-}
+#include "pg/storage/gin_pages.h"
 
 namespace vecext::payload {
 
@@ -38,7 +35,7 @@ public:
 	void seek(const filter::LookupKey &lookup) { start({lookup.key}, &lookup, false); }
 	void seek_from(const filter::IndexKey &key, bool backward) { start({key}, nullptr, backward); }
 	void seek_first();
-	void seek_keyless() { start({{}, GIN_CAT_EMPTY_ITEM}, nullptr, false); } /* payloads without any key */
+	void seek_keyless() { start({{}, Category::kKeyless}, nullptr, false); } /* payloads without any key */
 
 	/* How often seeking all of a lookup would give a row with these keys, which it sorts. */
 	uint32 times_found(const filter::Lookup &lookup, std::span<filter::IndexKey> keys) const;
@@ -75,9 +72,12 @@ public:
 	void end();
 
 private:
+	using Category = pg::gin::Category;
+	using EntryPage = pg::gin::EntryPage;
+
 	struct Key {
 		filter::IndexKey value = {};
-		GinNullCategory category = GIN_CAT_NORM_KEY;
+		Category category = Category::kKey;
 	};
 
 	struct Entry {
@@ -94,32 +94,29 @@ private:
 	};
 
 	void start(const Key &from, const filter::LookupKey *lookup, bool backward);
-	Key key_at(Page page, OffsetNumber offset) const;
+	Key key_at(EntryPage page, OffsetNumber offset) const;
 	Key copy_of(const Key &key) const { return {lasting_key(key.value, keys_context_), key.category}; }
 	int compare(const Key &a, const Key &b) const;
 	int in_scan_order(const Key &a, const Key &b) const { return backward_ ? compare(b, a) : compare(a, b); }
 	filter::KeyMatch match(const Key &key) const;
 	auto pending_order() const;
 
-	Buffer lock_page(BlockNumber block) const;
+	EntryPage lock_page(BlockNumber block) const;
 	bool has_last_key(const filter::LookupKey &lookup) const;
 	template <class Visit> void visit_pending(Visit visit);
 	void take_expected();
 	void count_pending(const Key &key, std::span<uint32> places);
 	void read_pending();
-	OffsetNumber first_not_below(Page page, OffsetNumber end, const Key &key) const;
-	void foresee_leaves(Page page, OffsetNumber child);
-	Buffer descend(Key key);
+	OffsetNumber first_not_below(EntryPage page, OffsetNumber end, const Key &key) const;
+	void foresee_leaves(EntryPage page, OffsetNumber child);
+	EntryPage descend(Key key);
 	void read_leaf();
-	OffsetNumber join_entries(Page page, OffsetNumber first, OffsetNumber end);
-	bool leave_out(IndexTuple tuple, IndexTuple next);
-	bool lacks_candidate(IndexTuple tuple);
-	void add_entry(const Key &key, IndexTuple tuple);
-	void decode(const GinPostingList *list, uint32 bytes, Row after, ArenaVector<Posting> &rows);
-	void enter_tree(BlockNumber root);
-	template <class Visit> void visit_tree_leaf(Visit visit);
+	OffsetNumber join_entries(EntryPage page, OffsetNumber first, OffsetNumber end);
+	bool leave_out(pg::gin::Entry tuple, pg::gin::Entry next);
+	bool lacks_candidate(pg::gin::Entry tuple);
+	void add_entry(const Key &key, pg::gin::Entry tuple);
+	void decode(pg::gin::PostingList list, uint32 bytes, Row after, ArenaVector<Posting> &rows);
 	std::span<Posting> read_tree_leaf();
-	void leave_tree();
 
 	PayloadTable &table_;
 	Relation index_;
@@ -150,9 +147,8 @@ private:
 	ArenaVector<Posting> pending_rows_ = new_vector<Posting>(), tree_rows_ = new_vector<Posting>();
 	uint64 pending_count_ = 0;
 	bool gave_pending_ = false;
-	Buffer tree_leaf_ = InvalidBuffer; /* pinned */
+	pg::gin::PostingTree tree_;
 	Row last_of_tree_ = 0;
-	double leaves_ahead_ = 0; /* by the fan-out on the way to the first */
 };
 
 } /* namespace vecext::payload */

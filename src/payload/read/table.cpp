@@ -17,6 +17,7 @@ extern "C" {
 
 #include "payload/jsonb_view.h"
 #include "pg/error.h"
+#include "pg/storage/shortcuts.h"
 
 namespace vecext::payload {
 
@@ -124,8 +125,8 @@ void PayloadTable::open_indexes()
 		Relation index = index_open(lfirst_oid(cell), AccessShareLock);
 		const PayloadIndex described = describe_index(index);
 		const bool is_key = index->rd_index->indisprimary && index->rd_index->indnkeyatts == 1;
-		const bool is_of_payload = described.path != nullptr && described.column() == column_;
-		if (is_partial_btree(index) && serves_snapshot(index))
+		const bool is_of_payload = pg::storage_shortcuts && described.path != nullptr && described.column() == column_;
+		if (pg::storage_shortcuts && is_partial_btree(index) && serves_snapshot(index))
 			partial_.push_back(index);
 		else if ((!is_key && !is_of_payload) || !has_all_rows(index) || !serves_snapshot(index))
 			index_close(index, NoLock);

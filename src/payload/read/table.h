@@ -11,7 +11,7 @@
 
 #include "payload/read/row_set.h"
 #include "payload/payload_index.h"
-#include "pg/recent_buffers.h"
+#include "pg/storage/recent_buffers.h"
 
 namespace vecext::payload {
 

@@ -4,7 +4,7 @@
  */
 #pragma once
 
-#include "pg/recent_buffers.h"
+#include "pg/storage/recent_buffers.h"
 
 extern "C" {
 #include "access/heapam.h"

@@ -9,7 +9,7 @@
 #include <new>
 
 #include "inverted/search/max_sim_search.h"
-#include "pages/toast_values.h"
+#include "pg/storage/toast.h"
 #include "search/run/exact_batch.h"
 #include "search/run/exact_search.h"
 #include "search/run/explain_lines.h"
@@ -28,7 +28,7 @@ namespace vecext::search {
 struct MaxSimState final : inverted::MaxSimTable {
 	FilteredSearch *search = nullptr;
 	Relation index = nullptr;
-	pages::ToastValues *toast = nullptr;
+	pg::ToastValues *toast = nullptr;
 	inverted::MaxSimCounters counters = {};
 
 	/* Of one query, in its context. */
@@ -60,7 +60,7 @@ struct MaxSimState final : inverted::MaxSimTable {
 		MemoryContext caller = MemoryContextSwitchTo(plan.filter_context->ecxt_per_tuple_memory);
 		NullableDatum value = value_of_row(plan, plan.probe);
 		if (!value.isnull)
-			value.value = pages::detoasted(toast, value.value);
+			value.value = pg::detoasted(toast, value.value);
 		MemoryContextSwitchTo(caller);
 		return value;
 	}
@@ -220,12 +220,12 @@ void begin_max_sim(FilteredSearch *search, Relation index)
 	search->max_sim = new (palloc(sizeof(MaxSimState))) MaxSimState;
 	search->max_sim->search = search;
 	search->max_sim->index = index;
-	search->max_sim->toast = pages::open_toast_values();
+	search->max_sim->toast = pg::open_toast_values();
 }
 
 void end_max_sim(FilteredSearch *search)
 {
-	pages::close_toast_values(search->max_sim->toast);
+	pg::close_toast_values(search->max_sim->toast);
 }
 
 void forget_max_sim_query(FilteredSearch *search)

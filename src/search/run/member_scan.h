@@ -17,7 +17,7 @@
 #pragma once
 
 #include "search/run/member_rows.h"
-#include "pg/recent_buffers.h"
+#include "pg/storage/recent_buffers.h"
 
 extern "C" {
 #include "access/heapam.h"

@@ -189,12 +189,12 @@ void begin_postings(FilteredSearch *search, Relation index)
 {
 	search->postings = static_cast<PostingsSearch *>(palloc0(sizeof(PostingsSearch)));
 	search->postings->rows.index = index;
-	search->postings->rows.toast = pages::open_toast_values();
+	search->postings->rows.toast = pg::open_toast_values();
 }
 
 void end_postings(FilteredSearch *search)
 {
-	pages::close_toast_values(search->postings->rows.toast);
+	pg::close_toast_values(search->postings->rows.toast);
 }
 
 inverted::StreamCounters counters_of_streams(const PostingsSearch &state)

@@ -19,7 +19,7 @@ inverted::Comparison compare_probe(const SearchPlan &plan, const PostingsRows &r
 	if (value.isnull)
 		ereport(ERROR, (errcode(ERRCODE_INDEX_CORRUPTED), errmsg("index \"%s\" has a vector for a row that has none",
 																 RelationGetRelationName(rows.index))));
-	const inverted::Comparison comparison = rows.stream->query().measure(pages::detoasted(rows.toast, value.value));
+	const inverted::Comparison comparison = rows.stream->query().measure(pg::detoasted(rows.toast, value.value));
 	MemoryContextSwitchTo(caller);
 	ResetExprContext(plan.filter_context);
 	return comparison;

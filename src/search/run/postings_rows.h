@@ -5,7 +5,7 @@
 #pragma once
 
 #include "inverted/search/nearest_rows.h"
-#include "pages/toast_values.h"
+#include "pg/storage/toast.h"
 #include "search/run/exact_batch.h"
 #include "search/run/postings_scope.h"
 #include "search/run/search_method.h"
@@ -17,7 +17,7 @@ static_assert(kCandidatesTogether <= kMostAnnounced);
 
 struct PostingsRows {
 	Relation index;
-	pages::ToastValues *toast;
+	pg::ToastValues *toast;
 
 	/* Of one query, in its context. */
 	inverted::CandidateStream *stream; /* null until a row is asked for */

@@ -10,7 +10,7 @@
 #pragma once
 
 #include "hnsw/pages/pages.h"
-#include "pg/recent_buffers.h"
+#include "pg/storage/recent_buffers.h"
 
 extern "C" {
 #include "access/tableam.h"

@@ -1,17 +1,17 @@
 /*
  * recent_buffers.cpp: see recent_buffers.h.
  */
-#include "pg/recent_buffers.h"
+#include "pg/storage/recent_buffers.h"
 
 #include <algorithm>
 #include <bit>
 
 extern "C" {
-#include "storage/buf_internals.h"
 #include "utils/memutils.h"
 }
 
-#include "pg/buffer_pool.h"
+#include "pg/storage/buffer_pool.h"
+#include "pg/storage/shortcuts.h"
 
 namespace vecext::pg {
 
@@ -76,6 +76,8 @@ RecentRelation *recent_relation(Relation relation)
 
 RecentBuffers *recent_buffers(Relation relation)
 {
+	if (!storage_shortcuts)
+		return nullptr;
 	RecentRelation *recent = recent_relation(relation);
 	/* Asking for the size is a system call: now and then is enough for a hint. */
 	constexpr uint64 kCheckEvery = 256;
@@ -93,12 +95,6 @@ void refit_recent_buffers(Relation relation)
 	RecentRelation *recent = recent_relation(relation);
 	recent->uses = 0;
 	recent->used = ++recent_clock;
-}
-
-void touch_descriptor(Buffer buffer)
-{
-	if (buffer > 0)
-		touch(GetBufferDescriptor(buffer - 1));
 }
 
 bool seems_to_hold(Buffer buffer, BlockNumber block)

@@ -3,11 +3,13 @@
  */
 #include <bit>
 
-#include "pg/buffer_pool.h"
+#include "pg/storage/buffer_pool.h"
 
 extern "C" {
 #include "storage/buf_internals.h"
 }
+
+#include "pg/storage/shortcuts.h"
 
 namespace vecext::pg {
 
@@ -48,7 +50,8 @@ bool is_buffered(const FilePage &page)
 
 void evict_last(Buffer buffer, const FilePage &page)
 {
-	set_usage_count(GetBufferDescriptor(buffer - 1), page, BM_MAX_USAGE_COUNT);
+	if (storage_shortcuts)
+		set_usage_count(GetBufferDescriptor(buffer - 1), page, BM_MAX_USAGE_COUNT);
 }
 
 /* The free list may hold valid and dirty buffers. Whoever takes one treats it like a victim of the
@@ -56,7 +59,7 @@ void evict_last(Buffer buffer, const FilePage &page)
 void evict_first(Buffer buffer, const FilePage &page)
 {
 	BufferDesc *descriptor = GetBufferDescriptor(buffer - 1);
-	if (set_usage_count(descriptor, page, 0))
+	if (storage_shortcuts && set_usage_count(descriptor, page, 0))
 		StrategyFreeBuffer(descriptor);
 }
 

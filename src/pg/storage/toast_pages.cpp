@@ -1,27 +1,23 @@
 /*
- * detoast.cpp: see detoast.h.
+ * toast_pages.cpp: see toast_pages.h.
  */
-#include "pg/detoast.h"
+#include "pg/storage/toast_pages.h"
 
 #include <algorithm>
-#include <span>
 
 extern "C" {
-#include "access/detoast.h"
 #include "access/heapam.h"
 #include "access/heaptoast.h"
 #include "access/nbtree.h"
-#include "access/table.h"
-#include "pgstat.h"
 }
 
-#include "pg/recent_buffers.h"
+#include "pg/storage/recent_buffers.h"
 
 namespace vecext::pg {
 
 namespace {
 
-constexpr uint32 kChunkBytes = TOAST_MAX_CHUNK_SIZE, kMostChunks = 8;
+constexpr uint32 kChunkBytes = TOAST_MAX_CHUNK_SIZE;
 
 /* The first columns of a TOAST relation, and all of its index. */
 struct ChunkKey {
@@ -42,17 +38,20 @@ RecentBuffers *recent_toast_buffers(Relation relation)
 	return &recent;
 }
 
-/* `announce` touches what will be read of the page, so that those waits overlap with the one for the pin. */
-template <class Announce> Buffer lock_toast_page(Relation relation, BlockNumber block, Announce announce)
+/* `prefetch` touches what will be read of the page, so that those waits overlap with the one for the pin. */
+template <class Prefetch>
+Buffer lock_toast_page(Relation relation, BlockNumber block, BufferAccessStrategy ring, Prefetch prefetch)
 {
+	CHECK_FOR_INTERRUPTS();
 	RecentBuffers *recent = recent_toast_buffers(relation);
 	const Buffer expected = expected_buffer(recent, block);
 	touch_descriptor(expected);
 	if (expected > 0)
-		announce(BufferGetPage(expected));
-	const Buffer buffer = pin_page(relation, recent, block);
+		prefetch(BufferGetPage(expected));
+	const Buffer buffer = ring != nullptr ? ReadBufferExtended(relation, MAIN_FORKNUM, block, RBM_NORMAL, ring)
+										  : pin_page(relation, recent, block);
 	if (buffer != expected)
-		announce(BufferGetPage(buffer));
+		prefetch(BufferGetPage(buffer));
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
 	return buffer;
 }
@@ -93,14 +92,24 @@ Oid value_of_entry(const IndexTupleData *entry)
 	return *reinterpret_cast<const Oid *>(entry + 1);
 }
 
-/* The first offset from `low` on with a greater value. It is looked for near `guess` first. */
+/* An inner page keeps the second column only where a split has parted the chunks of one value. */
+bool follows_first_chunk(IndexTuple entry, Oid value)
+{
+	if (value_of_entry(entry) != value)
+		return value_of_entry(entry) > value;
+	if (BTreeTupleIsPivot(entry) && (entry->t_tid.ip_posid & BT_OFFSET_MASK) < 2)
+		return false;
+	return reinterpret_cast<const ChunkKey *>(entry + 1)->sequence > 0;
+}
+
+/* The first offset from `low` on that follows the value's first chunk. It is looked for near `guess` first. */
 OffsetNumber offset_beyond(Page page, OffsetNumber low, Oid value, int64 guess)
 {
 	OffsetNumber end = PageGetMaxOffsetNumber(page) + 1;
 	const auto probe = [&](int64 offset) {
 		if (offset < low || offset >= end)
 			return;
-		if (value_of_entry(chunk_entry(page, offset)) <= value)
+		if (!follows_first_chunk(chunk_entry(page, offset), value))
 			low = offset + 1;
 		else
 			end = offset;
@@ -120,62 +129,47 @@ BlockNumber find_child(Page page, Oid value, LeafGuess *guess)
 	IndexTuple child = chunk_entry(page, next - 1);
 	if (next > first && next <= PageGetMaxOffsetNumber(page)) {
 		const double least = value_of_entry(child);
-		guess->share = (value - least) / (value_of_entry(chunk_entry(page, next)) - least);
+		guess->share = (value - least) / std::max(value_of_entry(chunk_entry(page, next)) - least, 1.0);
 	}
 	return BTreeTupleGetDownLink(child);
 }
 
-bool find_in_leaf(Page page, Oid value, LeafGuess guess, std::span<ItemPointerData> chunks)
+/* Returns how many chunks the leaf has from `offset` on, or 0 if it has something else there. */
+size_t list_chunks(Page page, int offset, Oid value, std::span<ItemPointerData> chunks)
 {
-	const int first = P_FIRSTDATAKEY(BTPageGetOpaque(page));
-	int offset = offset_beyond(page, first, value, guess.offset()) - static_cast<int>(chunks.size());
-	if (offset < first)
-		return false;
-	for (ItemPointerData &chunk : chunks) {
-		IndexTuple entry = chunk_entry(page, offset++);
+	if (offset < P_FIRSTDATAKEY(BTPageGetOpaque(page)))
+		return 0;
+	size_t count = 0;
+	for (const int last = PageGetMaxOffsetNumber(page); count < chunks.size() && offset <= last; offset++) {
+		IndexTuple entry = chunk_entry(page, offset);
 		if (value_of_entry(entry) != value || BTreeTupleIsPosting(entry))
-			return false;
-		chunk = entry->t_tid;
+			return 0;
+		chunks[count++] = entry->t_tid;
 	}
-	return true;
+	return count;
 }
 
-/* False unless one leaf has them all. PostgreSQL's first scan leaves a copy of the metapage with the relation. */
-bool find_chunks(Relation index, Oid value, std::span<ItemPointerData> chunks)
+bool is_on_level(Page page, uint32 level)
 {
+	return !PageIsNew(page) && !P_IGNORE(BTPageGetOpaque(page)) && BTPageGetOpaque(page)->btpo_level == level;
+}
+
+/* P_NONE if there is none. If the cached root is outdated, PostgreSQL's own read of the value renews it. */
+BlockNumber find_first_leaf(Relation index, Oid value, LeafGuess *guess)
+{
+	if (index->rd_amcache == nullptr)
+		_bt_getrootheight(index); /* caches the metapage, unless the index is empty */
 	const auto *meta = static_cast<const BTMetaPageData *>(index->rd_amcache);
 	if (meta == nullptr)
-		return false;
+		return P_NONE;
 	BlockNumber block = meta->btm_fastroot;
-	LeafGuess guess;
-	for (uint32 level = meta->btm_fastlevel;; level--) {
-		const Buffer buffer = lock_toast_page(index, block, guess);
+	for (uint32 level = meta->btm_fastlevel; level > 0 && block != P_NONE; level--) {
+		const Buffer buffer = lock_toast_page(index, block, nullptr, *guess);
 		Page page = BufferGetPage(buffer);
-		const BTPageOpaqueData *kind = PageIsNew(page) ? nullptr : BTPageGetOpaque(page);
-		bool found = kind != nullptr && !P_IGNORE(kind) && kind->btpo_level == level;
-		if (found && level == 0)
-			found = find_in_leaf(page, value, guess, chunks);
-		else if (found)
-			block = find_child(page, value, &guess);
+		block = is_on_level(page, level) ? find_child(page, value, guess) : P_NONE;
 		UnlockReleaseBuffer(buffer);
-		if (!found || level == 0)
-			return found;
 	}
-}
-
-/* There are two indexes during REINDEX CONCURRENTLY. */
-bool locate_chunks(Relation toast, Oid value, std::span<ItemPointerData> chunks)
-{
-	List *indexes = RelationGetIndexList(toast);
-	Relation index = list_length(indexes) == 1 ? index_open(linitial_oid(indexes), AccessShareLock) : nullptr;
-	list_free(indexes);
-	if (index == nullptr)
-		return false;
-	const bool found = find_chunks(index, value, chunks);
-	if (found)
-		pgstat_count_index_scan(index);
-	index_close(index, AccessShareLock);
-	return found;
+	return block;
 }
 
 /* The page must be locked. A TOAST snapshot sees every chunk whose insertion was not taken back. */
@@ -195,7 +189,7 @@ bool copy_chunk(Page page, OffsetNumber offset, ChunkKey key, std::span<char> ou
 }
 
 /* Those that lie on the page of the first. The page may change meanwhile. */
-void announce_chunks(const char *page, std::span<ItemPointerData> chunks)
+void prefetch_chunks(const char *page, std::span<ItemPointerData> chunks)
 {
 	touch(page + BLCKSZ / 2); /* a buffer can reach into three pages of memory */
 	touch(page + BLCKSZ - 1);
@@ -208,13 +202,41 @@ void announce_chunks(const char *page, std::span<ItemPointerData> chunks)
 	}
 }
 
-bool copy_chunks(Relation toast, Oid value, std::span<ItemPointerData> chunks, std::span<char> out)
+} /* namespace */
+
+uint32 toast_chunk_count(const varatt_external &pointer)
+{
+	return (VARATT_EXTERNAL_GET_EXTSIZE(pointer) + kChunkBytes - 1) / kChunkBytes;
+}
+
+bool find_chunks(Relation index, Oid value, std::span<ItemPointerData> chunks)
+{
+	LeafGuess guess;
+	size_t found = 0;
+	for (BlockNumber block = find_first_leaf(index, value, &guess); block != P_NONE && found < chunks.size();) {
+		const Buffer buffer = lock_toast_page(index, block, nullptr, guess);
+		Page page = BufferGetPage(buffer);
+		size_t count = 0;
+		if (is_on_level(page, 0)) {
+			const int first = P_FIRSTDATAKEY(BTPageGetOpaque(page));
+			const int offset = found > 0 ? first : offset_beyond(page, first, value, guess.offset()) - 1;
+			count = list_chunks(page, offset, value, chunks.subspan(found));
+		}
+		found += count;
+		block = count > 0 ? BTPageGetOpaque(page)->btpo_next : P_NONE;
+		UnlockReleaseBuffer(buffer);
+	}
+	return found == chunks.size();
+}
+
+bool copy_chunks(Relation toast, BufferAccessStrategy ring, Oid value, std::span<ItemPointerData> chunks,
+				 std::span<char> out)
 {
 	bool sound = true;
 	for (uint32 i = 0; sound && i < chunks.size();) {
 		const BlockNumber block = ItemPointerGetBlockNumber(&chunks[i]);
 		const Buffer buffer =
-			lock_toast_page(toast, block, [&](const char *page) { announce_chunks(page, chunks.subspan(i)); });
+			lock_toast_page(toast, block, ring, [&](const char *page) { prefetch_chunks(page, chunks.subspan(i)); });
 		for (; sound && i < chunks.size() && ItemPointerGetBlockNumber(&chunks[i]) == block; i++) {
 			const std::span<char> part = out.first(Min(out.size(), kChunkBytes));
 			sound = copy_chunk(BufferGetPage(buffer), ItemPointerGetOffsetNumber(&chunks[i]), {value, i}, part);
@@ -223,43 +245,6 @@ bool copy_chunks(Relation toast, Oid value, std::span<ItemPointerData> chunks, s
 		UnlockReleaseBuffer(buffer);
 	}
 	return sound;
-}
-
-} /* namespace */
-
-varlena *read_short_toasted(const varatt_external &pointer)
-{
-	const uint32 bytes = VARATT_EXTERNAL_GET_EXTSIZE(pointer), count = (bytes + kChunkBytes - 1) / kChunkBytes;
-	if (count > kMostChunks || snapshots_expire())
-		return nullptr;
-	auto *value = static_cast<varlena *>(palloc(VARHDRSZ + bytes));
-	if (VARATT_EXTERNAL_IS_COMPRESSED(pointer))
-		SET_VARSIZE_COMPRESSED(value, VARHDRSZ + bytes);
-	else
-		SET_VARSIZE(value, VARHDRSZ + bytes);
-	ItemPointerData chunks[kMostChunks];
-	Relation toast = table_open(pointer.va_toastrelid, AccessShareLock);
-	const bool found = is_heap(toast) && locate_chunks(toast, pointer.va_valueid, {chunks, count}) &&
-					   copy_chunks(toast, pointer.va_valueid, {chunks, count}, {VARDATA(value), bytes});
-	table_close(toast, AccessShareLock);
-	if (!found)
-		pfree(value);
-	return found ? value : nullptr;
-}
-
-varlena *detoast_extended(Datum datum)
-{
-	if (!VARATT_IS_EXTERNAL_ONDISK(DatumGetPointer(datum)))
-		return PG_DETOAST_DATUM(datum);
-	varatt_external pointer;
-	VARATT_EXTERNAL_GET_POINTER(pointer, DatumGetPointer(datum));
-	varlena *stored = read_short_toasted(pointer);
-	if (stored == nullptr)
-		return PG_DETOAST_DATUM(datum);
-	varlena *plain = pg_detoast_datum(stored);
-	if (plain != stored)
-		pfree(stored);
-	return plain;
 }
 
 } /* namespace vecext::pg */

@@ -27,7 +27,7 @@ FilePage page_in_buffer(Buffer buffer);
 
 bool is_buffered(const FilePage &page);
 
-/* Both do nothing unless the buffer still holds `page`. */
+/* Both do nothing unless the buffer still holds `page` and vecext.storage_shortcuts is on. */
 void evict_last(Buffer buffer, const FilePage &page);  /* it outlasts five rounds of the clock */
 void evict_first(Buffer buffer, const FilePage &page); /* unless somebody uses it before */
 

@@ -10,9 +10,9 @@
  */
 #include <utility>
 
-#include "payload/hot_updates.h"
+#include "pg/storage/hot_updates.h"
 
-#include "payload/same_entries.h"
+#include "pg/storage/shortcuts.h"
 
 extern "C" {
 #include "access/tableam.h"
@@ -21,12 +21,13 @@ extern "C" {
 #include "utils/datum.h"
 }
 
-namespace vecext::payload {
+namespace vecext::pg {
 
 namespace {
 
 bool hot_payload_updates = false;
 ExecutorStart_hook_type next_start_hook;
+KeepsEntries entries_test;
 ExecProcNodeMtd plain_modify_table;
 TableAmRoutine sparing_heap;
 ModifyTableState *running_update; /* the innermost */
@@ -34,7 +35,7 @@ ModifyTableState *running_update; /* the innermost */
 /* Sets change->column. False unless exactly one indexed column differs, and that is a jsonb. */
 bool find_changed_payload(Relation table, RowChange *change)
 {
-	const Bitmapset *indexed = pg::hot_blocking_columns(table);
+	const Bitmapset *indexed = hot_blocking_columns(table);
 	for (int member = -1; (member = bms_next_member(indexed, member)) >= 0;) {
 		const auto column = static_cast<AttrNumber>(member + FirstLowInvalidHeapAttributeNumber);
 		if (column <= 0)
@@ -61,7 +62,7 @@ AttrNumber column_to_hide(Relation table, ItemPointer row, TupleTableSlot *after
 	MemoryContext caller = MemoryContextSwitchTo(GetPerTupleMemoryContext(executor));
 	RowChange change = {table_slot_create(table, nullptr), after, InvalidAttrNumber};
 	const bool keeps_entries = table_tuple_fetch_row_version(table, row, SnapshotAny, change.before) &&
-							   find_changed_payload(table, &change) && keeps_index_entries(change, target, executor);
+							   find_changed_payload(table, &change) && entries_test(change, target, executor);
 	ExecDropSingleTupleTableSlot(change.before);
 	MemoryContextSwitchTo(caller);
 	return keeps_entries ? change.column : InvalidAttrNumber;
@@ -76,7 +77,7 @@ TM_Result update_sparingly(Relation table, ItemPointer row, TupleTableSlot *afte
 	if (hidden == InvalidAttrNumber)
 		return update(table, row, after, others...);
 	volatile TM_Result result = TM_Ok;
-	Bitmapset *&blocking = pg::cached_hot_blocking_columns(table);
+	Bitmapset *&blocking = cached_hot_blocking_columns(table);
 	blocking = bms_del_member(blocking, hidden - FirstLowInvalidHeapAttributeNumber);
 	PG_TRY();
 	{
@@ -84,7 +85,7 @@ TM_Result update_sparingly(Relation table, ItemPointer row, TupleTableSlot *afte
 	}
 	PG_FINALLY();
 	{
-		pg::forget_hot_blocking_columns(table);
+		forget_hot_blocking_columns(table);
 	}
 	PG_END_TRY();
 	return result;
@@ -116,14 +117,14 @@ void take_over_update(PlanState *node)
 	const ModifyTableState *modify = castNode(ModifyTableState, node);
 	const bool updates = modify->operation == CMD_UPDATE || modify->operation == CMD_MERGE ||
 						 castNode(ModifyTable, node->plan)->onConflictAction == ONCONFLICT_UPDATE;
-	if (updates && modify->mt_nrels == 1 && pg::is_heap(modify->resultRelInfo->ri_RelationDesc))
+	if (updates && modify->mt_nrels == 1 && is_heap(modify->resultRelInfo->ri_RelationDesc))
 		plain_modify_table = std::exchange(node->ExecProcNodeReal, modify_sparingly);
 }
 
 void start_executor(QueryDesc *query, int flags)
 {
 	(next_start_hook != nullptr ? next_start_hook : standard_ExecutorStart)(query, flags);
-	if (!hot_payload_updates)
+	if (!hot_payload_updates || !storage_shortcuts)
 		return;
 	take_over_update(query->planstate);
 	ListCell *cell;
@@ -133,14 +134,15 @@ void start_executor(QueryDesc *query, int flags)
 
 } /* namespace */
 
-void define_hot_updates()
+void define_hot_updates(KeepsEntries test)
 {
 	DefineCustomBoolVariable("vecext.hot_payload_updates",
 							 "Lets an update that changes no indexed field of a payload leave the indexes alone",
 							 nullptr, &hot_payload_updates, false, PGC_USERSET, 0, nullptr, nullptr, nullptr);
+	entries_test = test;
 	sparing_heap = *GetHeapamTableAmRoutine();
 	sparing_heap.tuple_update = update_sparingly;
 	next_start_hook = std::exchange(ExecutorStart_hook, start_executor);
 }
 
-} /* namespace vecext::payload */
+} /* namespace vecext::pg */

@@ -14,6 +14,7 @@
 #include "pg/compat.h"
 
 extern "C" {
+#include "storage/buf_internals.h"
 #include "storage/bufmgr.h"
 }
 
@@ -35,7 +36,8 @@ struct RecentBuffers {
 	Entry &at(BlockNumber block) const { return entries[block & mask]; }
 };
 
-/* The map of a relation in this backend: made, or grown, for its present size. */
+/* The map of a relation in this backend: made, or grown, for its present size. Null while
+ * vecext.storage_shortcuts is off; the functions below accept that. */
 RecentBuffers *recent_buffers(Relation relation);
 
 /* Makes the next recent_buffers() look at the size, which it does only now and then. */
@@ -79,7 +81,17 @@ inline void touch(const void *memory)
 }
 
 /* Touches what pinning and locking a page touch, if the buffer is a shared one. */
-void touch_descriptor(Buffer buffer);
+inline void touch_descriptor(Buffer buffer)
+{
+	if (buffer > 0)
+		touch(GetBufferDescriptor(buffer - 1));
+}
+
+/* The same by a prefetch. The buffer must be a shared one. */
+inline void prefetch_descriptor(Buffer buffer)
+{
+	__builtin_prefetch(GetBufferDescriptor(buffer - 1), 1);
+}
 
 /* Whether a shared buffer has a block of that number. It takes no lock, so the answer is a hint. */
 bool seems_to_hold(Buffer buffer, BlockNumber block);
