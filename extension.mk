@@ -12,7 +12,7 @@ PG_CONFIG ?= pg_config
 BUILD = build
 CORE_LIB = $(BUILD)/core/libvecext_core.a
 
-SOURCES = $(sort $(wildcard src/pg/*.cpp src/pg/*/*.cpp src/types/*.cpp src/payload/*.cpp src/payload/*/*.cpp \
+SOURCES = $(sort $(wildcard src/*.cpp src/pg/*.cpp src/pg/*/*.cpp src/types/*.cpp src/payload/*.cpp src/payload/*/*.cpp \
 	src/pages/*.cpp src/hnsw/*.cpp src/hnsw/*/*.cpp \
 	src/inverted/*.cpp src/inverted/*/*.cpp src/search/*/*.cpp src/foreign/*.cpp src/versions/*.cpp))
 # Most sources are compiled in groups (cmake/unity.py), unless UNITY=no is given or Python is

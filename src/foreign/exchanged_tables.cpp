@@ -3,10 +3,6 @@
  */
 #include "foreign/exchanged_tables.h"
 
-#include <utility>
-
-#include "pg/compat.h"
-
 extern "C" {
 #include "access/genam.h"
 #include "access/htup_details.h"
@@ -22,8 +18,6 @@ extern "C" {
 namespace vecext::foreign {
 
 namespace {
-
-ExecutorStart_hook_type start_after_check;
 
 bool had_name_in(Snapshot snapshot, Oid table, const char *name)
 {
@@ -55,7 +49,9 @@ void refuse_newer_table(Oid table, Snapshot snapshot)
 	ReleaseSysCache(row);
 }
 
-void check_tables_and_start(QueryDesc *query, int flags)
+} /* namespace */
+
+void refuse_exchanged_tables(const QueryDesc *query)
 {
 	if (query->snapshot && IsMVCCSnapshot(query->snapshot)) {
 		ListCell *cell;
@@ -65,14 +61,6 @@ void check_tables_and_start(QueryDesc *query, int flags)
 				refuse_newer_table(entry->relid, query->snapshot);
 		}
 	}
-	(start_after_check ? start_after_check : standard_ExecutorStart)(query, flags);
-}
-
-} /* namespace */
-
-void define_exchanged_tables()
-{
-	start_after_check = std::exchange(ExecutorStart_hook, check_tables_and_start);
 }
 
 } /* namespace vecext::foreign */

@@ -7,9 +7,11 @@
  */
 #pragma once
 
+#include "pg/compat.h"
+
 namespace vecext::foreign {
 
-/* Sets the hook. Once, at load. */
-void define_exchanged_tables();
+/* Call it before the executor starts. */
+void refuse_exchanged_tables(const QueryDesc *query);
 
 } /* namespace vecext::foreign */

@@ -12,7 +12,6 @@ extern "C" {
 #include "nodes/makefuncs.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
-#include "optimizer/planner.h"
 #include "parser/analyze.h"
 #include "parser/parse_relation.h"
 #include "parser/parsetree.h"
@@ -51,8 +50,6 @@ VECEXT_FUNCTION(vecext_fdw_replan)
 }
 
 namespace {
-
-planner_hook_type previous_planner;
 
 struct ViewChoices {
 	PlannerInfo *inliner; /* it collects what inlined functions depend on */
@@ -234,10 +231,12 @@ bool choose_sources(Node *node, void *context)
 	return false;
 }
 
+} /* namespace */
+
 /* vecextd renews plans when a replica's state changes. An obstacle may also end without that, with the transaction. */
-PlannedStmt *plan_with_local_reads(Query *query, const char *text, int options, ParamListInfo parameters)
+PlannedStmt *plan_with_local_reads(planner_hook_type plan, Query *query, const char *text, int options,
+								   ParamListInfo parameters)
 {
-	const planner_hook_type plan = previous_planner ? previous_planner : standard_planner;
 	if (!OidIsValid(get_namespace_oid(kRemoteSchema, true)))
 		return plan(query, text, options, parameters);
 	ViewChoices choices{makeNode(PlannerInfo)};
@@ -249,14 +248,6 @@ PlannedStmt *plan_with_local_reads(Query *query, const char *text, int options, 
 	statement->dependsOnRole |= inlined->dependsOnRole;
 	statement->transientPlan |= choices.has_obstacle;
 	return statement;
-}
-
-} /* namespace */
-
-void define_local_reads()
-{
-	previous_planner = planner_hook;
-	planner_hook = plan_with_local_reads;
 }
 
 } /* namespace vecext::foreign */

@@ -10,9 +10,16 @@
  */
 #pragma once
 
+#include "pg/compat.h"
+
+extern "C" {
+#include "optimizer/planner.h"
+}
+
 namespace vecext::foreign {
 
-/* Sets the hook. Once, at load. */
-void define_local_reads();
+/* Chooses the sources of the views, and passes the other arguments to `plan`. */
+PlannedStmt *plan_with_local_reads(planner_hook_type plan, Query *query, const char *text, int options,
+								   ParamListInfo parameters);
 
 } /* namespace vecext::foreign */

@@ -42,8 +42,6 @@ constexpr double kRequestCost = 2500, kSearchCost = 5000, kTestedRowCost = 2, kF
 constexpr double kAssumedPoints = 1e6;
 constexpr int kFirstPage = 256;
 
-get_relation_stats_hook_type previous_statistics;
-
 /* RelOptInfo::fdw_private */
 struct RemoteRel {
 	Oid table;
@@ -98,16 +96,6 @@ void estimate_size(PlannerInfo *root, RelOptInfo *rel, Oid table)
 	rel->fdw_private = new (palloc(sizeof(RemoteRel))) RemoteRel{table, columns, SpecialColumns(columns), false};
 	rel->tuples = is_joined(root) ? std::max(counted_points(table, rel->userid), kLeastPoints) : kAssumedPoints;
 	set_baserel_size_estimates(root, rel);
-}
-
-bool id_statistics(PlannerInfo *root, RangeTblEntry *entry, AttrNumber column, VariableStatData *statistics)
-{
-	/* The estimates of some indexes call this with `statistics` uninitialized. A foreign table has no index. */
-	const RelOptInfo *rel = entry->relkind == RELKIND_FOREIGN_TABLE ? statistics->rel : nullptr;
-	if (rel && IS_SIMPLE_REL(rel) && rel->fdwroutine && rel->fdwroutine->GetForeignRelSize == estimate_size &&
-		rel->fdw_private && column == remote_of(rel).special.id)
-		statistics->isunique = true;
-	return previous_statistics && previous_statistics(root, entry, column, statistics);
 }
 
 /* ---- conditions ---- */
@@ -462,10 +450,13 @@ void add_planner_methods(FdwRoutine *routine)
 	routine->GetForeignRowMarkType = refuse_row_locks;
 }
 
-void define_id_statistics()
+void mark_unique_id(const RangeTblEntry *entry, AttrNumber column, VariableStatData *statistics)
 {
-	previous_statistics = get_relation_stats_hook;
-	get_relation_stats_hook = id_statistics;
+	/* The estimates of some indexes call this with `statistics` uninitialized. A foreign table has no index. */
+	const RelOptInfo *rel = entry->relkind == RELKIND_FOREIGN_TABLE ? statistics->rel : nullptr;
+	if (rel && IS_SIMPLE_REL(rel) && rel->fdwroutine && rel->fdwroutine->GetForeignRelSize == estimate_size &&
+		rel->fdw_private && column == remote_of(rel).special.id)
+		statistics->isunique = true;
 }
 
 } /* namespace vecext::foreign */

@@ -5,11 +5,13 @@
 
 #include "foreign/scan.h"
 
+struct VariableStatData;
+
 namespace vecext::foreign {
 
 void add_planner_methods(FdwRoutine *routine);
 
-/* Sets the hook that tells the planner that ids are unique. Once, at load. */
-void define_id_statistics();
+/* Tells the planner that a collection's ids are unique. */
+void mark_unique_id(const RangeTblEntry *entry, AttrNumber column, VariableStatData *statistics);
 
 } /* namespace vecext::foreign */

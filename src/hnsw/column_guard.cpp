@@ -6,16 +6,11 @@
 #include "hnsw/access_method.h"
 
 extern "C" {
-#include "catalog/objectaccess.h"
 #include "utils/inval.h"
 #include "utils/lsyscache.h"
 }
 
 namespace vecext::hnsw {
-
-namespace {
-
-object_access_hook_type previous_hook;
 
 /* The catalog rows of a new relation are not visible yet, but its relcache entry exists. */
 void check_new_relation(Oid id)
@@ -40,25 +35,6 @@ void invalidate_plans_of_index(Oid id)
 	if (index->rd_indam->ambuild == hnsw_build)
 		CacheInvalidateRelcacheByRelid(index->rd_index->indrelid);
 	RelationClose(index);
-}
-
-void on_object_access(ObjectAccessType access, Oid catalog, Oid id, int column, void *argument)
-{
-	if (previous_hook != nullptr)
-		previous_hook(access, catalog, id, column, argument);
-	if (access == OAT_POST_CREATE && catalog == RelationRelationId && column == 0)
-		check_new_relation(id);
-	if (access == OAT_POST_ALTER && catalog == RelationRelationId && column == 0 &&
-		!static_cast<const ObjectAccessPostAlter *>(argument)->is_internal)
-		invalidate_plans_of_index(id);
-}
-
-} /* namespace */
-
-void define_column_guard()
-{
-	previous_hook = object_access_hook;
-	object_access_hook = on_object_access;
 }
 
 } /* namespace vecext::hnsw */

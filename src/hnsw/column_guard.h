@@ -5,14 +5,19 @@
  * the table, it defines the index anew and keeps its files. A column could lose its
  * dimensions that way, and only REINDEX or the restore of a dump would fail.
  *
- * The same hook has a table's statements planned again when the options of its index change.
+ * It also has a table's statements planned again when the options of its index change.
  */
 #pragma once
 
+#include "pg/compat.h"
+
 namespace vecext::hnsw {
 
-/* Installs the hook. Called once, from _PG_init. Defining an index calls the handler of its
- * access method first, so the library is always loaded in time. */
-void define_column_guard();
+/* Call it for each new relation. Defining an index calls the handler of its access method first, so the library is
+ * always loaded in time. */
+void check_new_relation(Oid id);
+
+/* Call it for each relation that a user alters. */
+void invalidate_plans_of_index(Oid id);
 
 } /* namespace vecext::hnsw */

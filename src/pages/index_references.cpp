@@ -15,7 +15,6 @@ extern "C" {
 #include "access/xact.h"
 #include "catalog/dependency.h"
 #include "catalog/indexing.h"
-#include "catalog/objectaccess.h"
 #include "catalog/pg_am.h"
 #include "catalog/pg_attrdef.h"
 #include "catalog/pg_constraint.h"
@@ -41,7 +40,6 @@ namespace vecext::pages {
 
 namespace {
 
-object_access_hook_type hook_before_references;
 List *replacement_indexes; /* OIDs, in TopMemoryContext */
 
 struct IndexExchange {
@@ -258,25 +256,20 @@ void follow_exchanges(XactEvent event, void *)
 	PopActiveSnapshot();
 }
 
-void note_replacement(ObjectAccessType access, Oid catalog, Oid id, int column, void *argument)
-{
-	if (hook_before_references != nullptr)
-		hook_before_references(access, catalog, id, column, argument);
-	if (access != OAT_POST_CREATE || catalog != RelationRelationId || column != 0 || ActivePortal == nullptr ||
-		ActivePortal->commandTag != CMDTAG_REINDEX)
-		return;
-	MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
-	replacement_indexes = lappend_oid(replacement_indexes, id);
-	MemoryContextSwitchTo(caller);
-}
-
 } /* namespace */
 
 void define_index_references()
 {
-	hook_before_references = object_access_hook;
-	object_access_hook = note_replacement;
 	RegisterXactCallback(follow_exchanges, nullptr);
+}
+
+void note_replacement(Oid id)
+{
+	if (ActivePortal == nullptr || ActivePortal->commandTag != CMDTAG_REINDEX)
+		return;
+	MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
+	replacement_indexes = lappend_oid(replacement_indexes, id);
+	MemoryContextSwitchTo(caller);
 }
 
 } /* namespace vecext::pages */

@@ -10,9 +10,14 @@
  */
 #pragma once
 
+#include "pg/compat.h"
+
 namespace vecext::pages {
 
-/* Sets the hooks. Once, at load. REINDEX loads the library in time, when it opens the old index. */
+/* Once, at load. */
 void define_index_references();
+
+/* Call it for each new relation. REINDEX loads the library in time, when it opens the old index. */
+void note_replacement(Oid id);
 
 } /* namespace vecext::pages */

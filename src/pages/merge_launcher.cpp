@@ -42,29 +42,6 @@ struct MergeRequests {
 };
 
 MergeRequests *shared;
-shmem_request_hook_type previous_request_hook;
-shmem_startup_hook_type previous_startup_hook;
-
-void request_memory()
-{
-	if (previous_request_hook)
-		previous_request_hook();
-	RequestAddinShmemSpace(MAXALIGN(sizeof(MergeRequests)));
-}
-
-void attach_memory()
-{
-	if (previous_startup_hook)
-		previous_startup_hook();
-	LWLockAcquire(AddinShmemInitLock, LW_EXCLUSIVE);
-	bool found;
-	shared = static_cast<MergeRequests *>(ShmemInitStruct("vecext merge requests", sizeof(MergeRequests), &found));
-	if (!found) {
-		memset(static_cast<void *>(shared), 0, sizeof *shared);
-		SpinLockInit(&shared->mutex);
-	}
-	LWLockRelease(AddinShmemInitLock);
-}
 
 void forget_launcher(int, Datum)
 {
@@ -150,10 +127,6 @@ void define_merge_launcher()
 {
 	if (!process_shared_preload_libraries_in_progress)
 		return;
-	previous_request_hook = shmem_request_hook;
-	shmem_request_hook = request_memory;
-	previous_startup_hook = shmem_startup_hook;
-	shmem_startup_hook = attach_memory;
 
 	BackgroundWorker worker = {};
 	worker.bgw_flags = BGWORKER_SHMEM_ACCESS;
@@ -165,6 +138,23 @@ void define_merge_launcher()
 	snprintf(worker.bgw_type, BGW_MAXLEN, "vecext merge launcher");
 	if (!IsBinaryUpgrade) /* pg_upgrade drops databases and replaces files, so no worker may use them */
 		RegisterBackgroundWorker(&worker);
+}
+
+void request_launcher_memory()
+{
+	RequestAddinShmemSpace(MAXALIGN(sizeof(MergeRequests)));
+}
+
+void attach_launcher_memory()
+{
+	LWLockAcquire(AddinShmemInitLock, LW_EXCLUSIVE);
+	bool found;
+	shared = static_cast<MergeRequests *>(ShmemInitStruct("vecext merge requests", sizeof(MergeRequests), &found));
+	if (!found) {
+		memset(static_cast<void *>(shared), 0, sizeof *shared);
+		SpinLockInit(&shared->mutex);
+	}
+	LWLockRelease(AddinShmemInitLock);
 }
 
 bool merge_launcher_runs()

@@ -19,8 +19,12 @@
 
 namespace vecext::pages {
 
-/* In _PG_init: registers the launcher and its shared memory when preloading. */
+/* In _PG_init: registers the launcher when preloading. */
 void define_merge_launcher();
+
+/* The two steps in which a preloaded library gets shared memory. */
+void request_launcher_memory();
+void attach_launcher_memory();
 
 /* Whether a launcher runs that takes requests. */
 bool merge_launcher_runs();

@@ -9,8 +9,6 @@ extern "C" {
 #include "access/reloptions.h"
 #include "access/transam.h"
 #include "access/xact.h"
-#include "catalog/objectaccess.h"
-#include "optimizer/plancat.h"
 #include "utils/guc.h"
 #include "utils/timestamp.h"
 }
@@ -35,8 +33,6 @@ int pinned_memory = kPinnedMemoryAuto; /* megabytes */
 
 const IndexMethod *placed_methods[2];
 bool visits_at_commit;
-get_relation_info_hook_type next_relation_info_hook;
-object_access_hook_type next_access_hook;
 
 void on_transaction_end(XactEvent event, void *)
 {
@@ -44,17 +40,6 @@ void on_transaction_end(XactEvent event, void *)
 		request_visit(MyDatabaseId);
 	if (event == XACT_EVENT_COMMIT || event == XACT_EVENT_ABORT || event == XACT_EVENT_PREPARE)
 		visits_at_commit = false;
-}
-
-/* An index that becomes cold, moves or goes leaves its room to others. */
-void on_relation_change(ObjectAccessType access, Oid catalog, Oid id, int column, void *argument)
-{
-	if (next_access_hook != nullptr)
-		next_access_hook(access, catalog, id, column, argument);
-	PlacedFile placed = {};
-	if ((access == OAT_DROP || access == OAT_POST_ALTER) && catalog == RelationRelationId && column == 0 &&
-		find_placed_file(id, &placed))
-		visits_at_commit = true;
 }
 
 /* The loader misses indexes if the library is not preloaded, and changes that a standby replays. */
@@ -83,21 +68,6 @@ void note_use(Relation index)
 	}
 }
 
-void note_planned_indexes(PlannerInfo *root, Oid table, bool is_parent, RelOptInfo *rel)
-{
-	ListCell *cell = nullptr;
-	foreach (cell, rel->indexlist) {
-		const auto *info = lfirst_node(IndexOptInfo, cell);
-		if (info->relam < FirstNormalObjectId || info->hypothetical)
-			continue;
-		Relation index = index_open(info->indexoid, NoLock);
-		note_use(index);
-		index_close(index, NoLock);
-	}
-	if (next_relation_info_hook != nullptr)
-		next_relation_info_hook(root, table, is_parent, rel);
-}
-
 } /* namespace */
 
 void define_pinned_memory()
@@ -120,11 +90,28 @@ void define_placement(const IndexMethod &first, const IndexMethod &second)
 	placed_methods[0] = &first;
 	placed_methods[1] = &second;
 	RegisterXactCallback(on_transaction_end, nullptr);
-	next_access_hook = object_access_hook;
-	object_access_hook = on_relation_change;
-	next_relation_info_hook = get_relation_info_hook;
-	get_relation_info_hook = note_planned_indexes;
 	define_placement_keeper();
+}
+
+/* An index that becomes cold, moves or goes leaves its room to others. */
+void note_changed_relation(Oid id)
+{
+	PlacedFile placed = {};
+	if (find_placed_file(id, &placed))
+		visits_at_commit = true;
+}
+
+void note_planned_indexes(const RelOptInfo *rel)
+{
+	ListCell *cell = nullptr;
+	foreach (cell, rel->indexlist) {
+		const auto *info = lfirst_node(IndexOptInfo, cell);
+		if (info->relam < FirstNormalObjectId || info->hypothetical)
+			continue;
+		Relation index = index_open(info->indexoid, NoLock);
+		note_use(index);
+		index_close(index, NoLock);
+	}
 }
 
 void add_placement_option(bits32 kinds)

@@ -26,6 +26,12 @@ void define_pinned_memory();
 void define_placement(const IndexMethod &first, const IndexMethod &second);
 void add_placement_option(bits32 kinds);
 
+/* Call it when any relation is altered or dropped. */
+void note_changed_relation(Oid id);
+
+/* Asks the loader for those of a table's indexes that it has missed. */
+void note_planned_indexes(const RelOptInfo *rel);
+
 /* The shared buffers that vecext.pinned_memory gives to all pinned indexes together. */
 BlockNumber pinned_room_by_setting();
 

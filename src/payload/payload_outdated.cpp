@@ -15,7 +15,6 @@ extern "C" {
 #include "catalog/pg_opfamily.h"
 #include "catalog/pg_type.h"
 #include "nodes/nodeFuncs.h"
-#include "optimizer/plancat.h"
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 }
@@ -26,8 +25,6 @@ namespace {
 
 /* The same as in sql/upgrade/0.1.0--0.2.0/80_payload.sql. */
 constexpr std::string_view kCorrected[] = {"payload_match", "payload_satisfies", "payload_test"};
-
-get_relation_info_hook_type next_hook;
 
 /* The alias `vector` has one version for all releases, so an object has to tell: only in
  * 0.1.0 does this family have an operator for "equal". */
@@ -51,7 +48,14 @@ bool calls_corrected(Node *node, void *context)
 					pg::walk_expression(node, calls_corrected, context));
 }
 
-void hide_outdated_indexes(PlannerInfo *root, Oid table, bool inherited, RelOptInfo *rel)
+} /* namespace */
+
+bool has_outdated_results(Node *expression)
+{
+	return calls_corrected(expression, nullptr);
+}
+
+void hide_outdated_indexes(RelOptInfo *rel)
 {
 	ListCell *cell;
 	foreach (cell, rel->indexlist) {
@@ -60,21 +64,6 @@ void hide_outdated_indexes(PlannerInfo *root, Oid table, bool inherited, RelOptI
 			calls_corrected(reinterpret_cast<Node *>(index->indexprs), nullptr))
 			rel->indexlist = foreach_delete_current(rel->indexlist, cell);
 	}
-	if (next_hook)
-		next_hook(root, table, inherited, rel);
-}
-
-} /* namespace */
-
-bool has_outdated_results(Node *expression)
-{
-	return calls_corrected(expression, nullptr);
-}
-
-void define_outdated_indexes()
-{
-	next_hook = get_relation_info_hook;
-	get_relation_info_hook = hide_outdated_indexes;
 }
 
 } /* namespace vecext::payload */

@@ -8,14 +8,14 @@
  */
 #pragma once
 
-struct Node;
+#include "pg/compat.h"
 
 namespace vecext::payload {
 
 /* Whether an index with this expression or predicate must not be read. */
 bool has_outdated_results(Node *expression);
 
-/* Installs the planner's hook; once, when the library is loaded. */
-void define_outdated_indexes();
+/* Removes such indexes from the planner's list. */
+void hide_outdated_indexes(RelOptInfo *rel);
 
 } /* namespace vecext::payload */

@@ -16,7 +16,6 @@ extern "C" {
 #include "catalog/pg_am_d.h"
 #include "commands/defrem.h"
 #include "funcapi.h"
-#include "optimizer/plancat.h"
 #include "utils/builtins.h"
 #include "utils/hsearch.h"
 #include "utils/lsyscache.h"
@@ -94,23 +93,6 @@ bool is_new_to_session(Oid index)
 	return !was_seen;
 }
 
-get_relation_info_hook_type hook_after_versions = nullptr;
-
-void check_planned_indexes(PlannerInfo *root, Oid table, bool is_parent, RelOptInfo *rel)
-{
-	ListCell *cell = nullptr;
-	foreach (cell, rel->indexlist) {
-		const auto *info = lfirst_node(IndexOptInfo, cell);
-		if (info->relam == BTREE_AM_OID || info->hypothetical || !is_new_to_session(info->indexoid))
-			continue;
-		Relation index = index_open(info->indexoid, NoLock);
-		warn_if_changed(index);
-		index_close(index, NoLock);
-	}
-	if (hook_after_versions != nullptr)
-		hook_after_versions(root, table, is_parent, rel);
-}
-
 List *gin_and_inverted_indexes()
 {
 	const Oid inverted = get_index_am_oid(inverted::kMethod.name, false);
@@ -143,10 +125,17 @@ void add_version_rows(Oid index, const IndexVersions &versions, const ReturnSetI
 
 } /* namespace */
 
-void define_text_index_warnings()
+void warn_of_changed_libraries(const RelOptInfo *rel)
 {
-	hook_after_versions = get_relation_info_hook;
-	get_relation_info_hook = check_planned_indexes;
+	ListCell *cell = nullptr;
+	foreach (cell, rel->indexlist) {
+		const auto *info = lfirst_node(IndexOptInfo, cell);
+		if (info->relam == BTREE_AM_OID || info->hypothetical || !is_new_to_session(info->indexoid))
+			continue;
+		Relation index = index_open(info->indexoid, NoLock);
+		warn_if_changed(index);
+		index_close(index, NoLock);
+	}
 }
 
 /* It locks one index at a time, because all of them may not fit the lock table. */

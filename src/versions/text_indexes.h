@@ -4,9 +4,11 @@
  */
 #pragma once
 
+#include "pg/compat.h"
+
 namespace vecext::versions {
 
-/* In _PG_init: makes the planner warn of each such index, once a session. */
-void define_text_index_warnings();
+/* Warns of each such index of a table that is being planned, once a session. */
+void warn_of_changed_libraries(const RelOptInfo *rel);
 
 } /* namespace vecext::versions */

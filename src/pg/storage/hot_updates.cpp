@@ -26,7 +26,6 @@ namespace vecext::pg {
 namespace {
 
 bool hot_payload_updates = false;
-ExecutorStart_hook_type next_start_hook;
 KeepsEntries entries_test;
 ExecProcNodeMtd plain_modify_table;
 TableAmRoutine sparing_heap;
@@ -121,17 +120,6 @@ void take_over_update(PlanState *node)
 		plain_modify_table = std::exchange(node->ExecProcNodeReal, modify_sparingly);
 }
 
-void start_executor(QueryDesc *query, int flags)
-{
-	(next_start_hook != nullptr ? next_start_hook : standard_ExecutorStart)(query, flags);
-	if (!hot_payload_updates || !storage_shortcuts)
-		return;
-	take_over_update(query->planstate);
-	ListCell *cell;
-	foreach (cell, query->estate->es_subplanstates)
-		take_over_update(static_cast<PlanState *>(lfirst(cell)));
-}
-
 } /* namespace */
 
 void define_hot_updates(KeepsEntries test)
@@ -142,7 +130,16 @@ void define_hot_updates(KeepsEntries test)
 	entries_test = test;
 	sparing_heap = *GetHeapamTableAmRoutine();
 	sparing_heap.tuple_update = update_sparingly;
-	next_start_hook = std::exchange(ExecutorStart_hook, start_executor);
+}
+
+void allow_hot_updates(const QueryDesc *query)
+{
+	if (!hot_payload_updates || !storage_shortcuts)
+		return;
+	take_over_update(query->planstate);
+	ListCell *cell;
+	foreach (cell, query->estate->es_subplanstates)
+		take_over_update(static_cast<PlanState *>(lfirst(cell)));
 }
 
 } /* namespace vecext::pg */

@@ -22,4 +22,7 @@ using KeepsEntries = bool (*)(const RowChange &change, const ResultRelInfo *targ
 /* Once, when the library is loaded. */
 void define_hot_updates(KeepsEntries test);
 
+/* Call it after the executor has started. */
+void allow_hot_updates(const QueryDesc *query);
+
 } /* namespace vecext::pg */

@@ -14,13 +14,10 @@ extern "C" {
 #include "search/plan/rows_wanted.h"
 #include "search/plan/selective_joins.h"
 #include "search/plan/vector_plan.h"
-#include "search/run/reorder.h"
 
 namespace vecext::search {
 
 namespace {
-
-create_upper_paths_hook_type previous_hook;
 
 /* The paths of a query's only table have got its result columns by now. */
 Path *below_projections(Path *path)
@@ -97,27 +94,6 @@ bool sorts_after_limit(const PlannerInfo *root)
 		   query->limitOption != LIMIT_OPTION_WITH_TIES;
 }
 
-void add_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output, void *extra)
-{
-	if (previous_hook != nullptr)
-		previous_hook(root, stage, input, output, extra);
-	if (stage == UPPERREL_ORDERED)
-		prefer_sort_after_join(root, input, output);
-	if (stage != UPPERREL_FINAL || !may_reject_rows(root) || !has_path(root, is_ordered_search))
-		return;
-	const bool sorts = sorts_after_limit(root);
-	if (!sorts && (would_lose_late_rows(root) || !reads_first_rows(root)))
-		return;
-	ListCell *cell;
-	foreach (cell, output->pathlist) {
-		auto *path = static_cast<Path *>(lfirst(cell));
-		if (!sorts)
-			lfirst(cell) = with_reorder(root, output, path);
-		else if (!is_sorted_whole(path))
-			lfirst(cell) = create_sort_path(root, output, path, root->sort_pathkeys, -1);
-	}
-}
-
 } /* namespace */
 
 bool would_lose_late_rows(const PlannerInfo *root)
@@ -149,11 +125,23 @@ void *remote_search_mark(bool rejects_rows)
 	return &marks[rejects_rows];
 }
 
-void define_late_rows()
+void add_late_row_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output)
 {
-	RegisterCustomScanMethods(&reorder_methods);
-	previous_hook = create_upper_paths_hook;
-	create_upper_paths_hook = add_sorts;
+	if (stage == UPPERREL_ORDERED)
+		prefer_sort_after_join(root, input, output);
+	if (stage != UPPERREL_FINAL || !may_reject_rows(root) || !has_path(root, is_ordered_search))
+		return;
+	const bool sorts = sorts_after_limit(root);
+	if (!sorts && (would_lose_late_rows(root) || !reads_first_rows(root)))
+		return;
+	ListCell *cell;
+	foreach (cell, output->pathlist) {
+		auto *path = static_cast<Path *>(lfirst(cell));
+		if (!sorts)
+			lfirst(cell) = with_reorder(root, output, path);
+		else if (!is_sorted_whole(path))
+			lfirst(cell) = create_sort_path(root, output, path, root->sort_pathkeys, -1);
+	}
 }
 
 } /* namespace vecext::search */

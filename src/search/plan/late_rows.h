@@ -23,7 +23,7 @@ bool places_late_rows(PlannerInfo *root);
  * tested after the search. */
 void *remote_search_mark(bool rejects_rows);
 
-/* Sets the planner hook that adds those nodes. Once, at load. */
-void define_late_rows();
+/* Adds those nodes to the paths of an upper relation. */
+void add_late_row_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output);
 
 } /* namespace vecext::search */

@@ -5,12 +5,9 @@
 
 #include "search/plan/named_queries.h"
 
-#include "pg/compat.h"
-
 extern "C" {
 #include "nodes/makefuncs.h"
 #include "optimizer/optimizer.h"
-#include "optimizer/planner.h"
 #include "rewrite/rewriteManip.h"
 #include "utils/lsyscache.h"
 
@@ -21,8 +18,6 @@ PGDLLEXPORT Datum vecext_websearch_to_textquery(PG_FUNCTION_ARGS);
 namespace vecext::search {
 
 namespace {
-
-planner_hook_type planner_before_named_queries;
 
 /* The name comes first, because finding a function's address loads its library. */
 bool makes_textquery(const FuncExpr *call)
@@ -56,10 +51,10 @@ void turn_into_subquery(RangeTblEntry *source)
 }
 
 /* Every statement comes here, so expressions are searched only if they have subqueries. */
-bool expose_named_queries(Node *node, void *context)
+bool expose_in_node(Node *node, void *context)
 {
 	if (node == nullptr || !IsA(node, Query))
-		return node != nullptr && pg::walk_expression(node, expose_named_queries, context);
+		return node != nullptr && pg::walk_expression(node, expose_in_node, context);
 	check_stack_depth();
 	Query *query = castNode(Query, node);
 	ListCell *cell;
@@ -68,26 +63,18 @@ bool expose_named_queries(Node *node, void *context)
 		if (source->rtekind == RTE_FUNCTION)
 			turn_into_subquery(source);
 		else if (source->rtekind == RTE_SUBQUERY)
-			expose_named_queries(reinterpret_cast<Node *>(source->subquery), context);
+			expose_in_node(reinterpret_cast<Node *>(source->subquery), context);
 	}
 	if (query->hasSubLinks || query->cteList != NIL)
-		pg::walk_query(query, expose_named_queries, context, QTW_IGNORE_RANGE_TABLE);
+		pg::walk_query(query, expose_in_node, context, QTW_IGNORE_RANGE_TABLE);
 	return false;
-}
-
-PlannedStmt *plan_with_named_queries(Query *query, const char *text, int cursor_options, ParamListInfo parameters)
-{
-	expose_named_queries(reinterpret_cast<Node *>(query), nullptr);
-	return (planner_before_named_queries != nullptr ? planner_before_named_queries
-													: standard_planner)(query, text, cursor_options, parameters);
 }
 
 } /* namespace */
 
-void define_named_queries()
+void expose_named_queries(Query *query)
 {
-	planner_before_named_queries = planner_hook;
-	planner_hook = plan_with_named_queries;
+	expose_in_node(reinterpret_cast<Node *>(query), nullptr);
 }
 
 } /* namespace vecext::search */

@@ -7,9 +7,11 @@
  */
 #pragma once
 
+#include "pg/compat.h"
+
 namespace vecext::search {
 
-/* Sets the planner's hook. Once, at load. */
-void define_named_queries();
+/* Changes the query in place, before it is planned. */
+void expose_named_queries(Query *query);
 
 } /* namespace vecext::search */

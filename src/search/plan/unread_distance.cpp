@@ -16,7 +16,6 @@ extern "C" {
 #include "catalog/pg_class.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
-#include "optimizer/planner.h"
 #include "utils/syscache.h"
 }
 
@@ -25,8 +24,6 @@ extern "C" {
 namespace vecext::search {
 
 namespace {
-
-planner_hook_type previous_hook;
 
 /* False for one that does not exist, as those that extensions only imagine. */
 bool is_hnsw_index(Oid index)
@@ -121,23 +118,14 @@ void look_through(const Plan *plan)
 		look_through_query(reinterpret_cast<const SubqueryScan *>(plan)->subplan);
 }
 
-PlannedStmt *plan_statement(Query *query, const char *text, int cursor_options, ParamListInfo parameters)
+} /* namespace */
+
+void drop_unread_distances(PlannedStmt *statement)
 {
-	PlannedStmt *statement = previous_hook != nullptr ? previous_hook(query, text, cursor_options, parameters)
-													  : standard_planner(query, text, cursor_options, parameters);
 	look_through_query(statement->planTree);
 	ListCell *cell;
 	foreach (cell, statement->subplans)
 		look_through_query(static_cast<const Plan *>(lfirst(cell)));
-	return statement;
-}
-
-} /* namespace */
-
-void define_unread_distance()
-{
-	previous_hook = planner_hook;
-	planner_hook = plan_statement;
 }
 
 } /* namespace vecext::search */

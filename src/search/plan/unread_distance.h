@@ -7,9 +7,11 @@
  */
 #pragma once
 
+#include "pg/compat.h"
+
 namespace vecext::search {
 
-/* Sets a planner hook. Once, from _PG_init. */
-void define_unread_distance();
+/* Changes a finished plan in place. */
+void drop_unread_distances(PlannedStmt *statement);
 
 } /* namespace vecext::search */

@@ -7,6 +7,7 @@
 
 #include "search/run/situation.h"
 #include "search/run/count_scan.h"
+#include "search/run/reorder.h"
 #include "search/run/vector_scan.h"
 
 extern "C" {
@@ -22,7 +23,6 @@ extern "C" {
 #include "search/plan/id_conditions.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/missed_rows.h"
-#include "search/plan/named_queries.h"
 #include "search/plan/range_estimate.h"
 #include "search/plan/rows_wanted.h"
 #include "search/plan/shared_conditions.h"
@@ -35,7 +35,6 @@ namespace vecext::search {
 namespace {
 
 bool enable_filtered_scan = true;
-set_rel_pathlist_hook_type previous_hook;
 
 const config_enum_entry strategy_choices[] = {
 	{"auto", kChooseStrategy, false},
@@ -386,21 +385,6 @@ void add_postings_paths(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
 		add_path(rel, static_cast<Path *>(lfirst(cell)));
 }
 
-void add_paths(PlannerInfo *root, RelOptInfo *rel, Index rti, RangeTblEntry *rte)
-{
-	if (previous_hook != nullptr)
-		previous_hook(root, rel, rti, rte);
-	if (!is_plain_table(rel, rte) || IS_DUMMY_REL(rel))
-		return;
-	add_id_paths(root, rel);
-	add_shared_paths(root, rel);
-	add_count_paths(root, rel);
-	if (const List *indexes = usable_indexes(rel, is_approximate))
-		add_graph_paths(root, rel, indexes);
-	if (const List *indexes = usable_indexes(rel, is_exact_inverted))
-		add_postings_paths(root, rel, indexes);
-}
-
 } /* namespace */
 
 void define_filtered_scan()
@@ -413,10 +397,20 @@ void define_filtered_scan()
 							 kChooseStrategy, strategy_choices, PGC_USERSET, 0, nullptr, nullptr, nullptr);
 	register_vector_scan();
 	RegisterCustomScanMethods(&count_scan_methods);
-	define_late_rows();
-	define_named_queries();
-	previous_hook = set_rel_pathlist_hook;
-	set_rel_pathlist_hook = add_paths;
+	RegisterCustomScanMethods(&reorder_methods);
+}
+
+void add_search_paths(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte)
+{
+	if (!is_plain_table(rel, rte) || IS_DUMMY_REL(rel))
+		return;
+	add_id_paths(root, rel);
+	add_shared_paths(root, rel);
+	add_count_paths(root, rel);
+	if (const List *indexes = usable_indexes(rel, is_approximate))
+		add_graph_paths(root, rel, indexes);
+	if (const List *indexes = usable_indexes(rel, is_exact_inverted))
+		add_postings_paths(root, rel, indexes);
 }
 
 } /* namespace vecext::search */

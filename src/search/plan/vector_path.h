@@ -10,10 +10,14 @@
  */
 #pragma once
 
+#include "pg/compat.h"
+
 namespace vecext::search {
 
-/* Defines vecext.enable_filtered_scan, sets the planner hook, registers the
- * executor node. Once, from _PG_init. */
+/* Defines vecext.enable_filtered_scan and registers the executor nodes. Once, from _PG_init. */
 void define_filtered_scan();
+
+/* Call it when the relation has PostgreSQL's own paths. */
+void add_search_paths(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte);
 
 } /* namespace vecext::search */

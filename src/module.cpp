@@ -1,0 +1,190 @@
+/*
+ * module.cpp: what happens when PostgreSQL loads the library.
+ *
+ * Each part defines its own settings. All hooks are set here, and each shows the order of its calls.
+ */
+#include <utility>
+
+#include "pg/compat.h"
+
+extern "C" {
+#include "catalog/objectaccess.h"
+#include "optimizer/plancat.h"
+#include "optimizer/planner.h"
+#include "storage/ipc.h"
+#include "utils/guc.h"
+#include "utils/selfuncs.h"
+}
+
+#include "foreign/exchanged_tables.h"
+#include "foreign/local_reads.h"
+#include "foreign/options.h"
+#include "foreign/paths.h"
+#include "hnsw/access_method.h"
+#include "hnsw/column_guard.h"
+#include "hnsw/copy/use.h"
+#include "hnsw/gpu_helper.h"
+#include "hnsw/pages/options.h"
+#include "hnsw/pages/pgvector_settings.h"
+#include "inverted/access_method.h"
+#include "inverted/pages/options.h"
+#include "pages/index_references.h"
+#include "pages/merge_launcher.h"
+#include "pages/merge_room.h"
+#include "pages/merge_worker.h"
+#include "pages/placement.h"
+#include "payload/payload_outdated.h"
+#include "payload/read/listing.h"
+#include "payload/same_entries.h"
+#include "pg/settings.h"
+#include "pg/storage/hot_updates.h"
+#include "search/plan/late_rows.h"
+#include "search/plan/named_queries.h"
+#include "search/plan/unread_distance.h"
+#include "search/plan/vector_path.h"
+#include "versions/text_indexes.h"
+
+namespace vecext {
+
+namespace {
+
+/* The hooks of libraries that were loaded earlier. Each may be null. */
+struct {
+	planner_hook_type planner;
+	get_relation_info_hook_type relation_info;
+	get_relation_stats_hook_type relation_stats;
+	set_rel_pathlist_hook_type rel_pathlist;
+	create_upper_paths_hook_type upper_paths;
+	ExecutorStart_hook_type executor_start;
+	object_access_hook_type object_access;
+	shmem_request_hook_type shmem_request;
+	shmem_startup_hook_type shmem_startup;
+} earlier_hooks;
+
+PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamListInfo parameters)
+{
+	const planner_hook_type plan = earlier_hooks.planner ? earlier_hooks.planner : standard_planner;
+	search::expose_named_queries(query);
+	PlannedStmt *statement = plan(query, text, options, parameters);
+	search::drop_unread_distances(statement);
+	return statement;
+}
+
+PlannedStmt *on_planner(Query *query, const char *text, int options, ParamListInfo parameters)
+{
+	return foreign::plan_with_local_reads(plan_searches, query, text, options, parameters);
+}
+
+void on_relation_info(PlannerInfo *root, Oid table, bool is_parent, RelOptInfo *rel)
+{
+	versions::warn_of_changed_libraries(rel);
+	payload::hide_outdated_indexes(rel);
+	pages::note_planned_indexes(rel);
+	if (earlier_hooks.relation_info)
+		earlier_hooks.relation_info(root, table, is_parent, rel);
+}
+
+bool on_relation_stats(PlannerInfo *root, RangeTblEntry *entry, AttrNumber column, VariableStatData *statistics)
+{
+	foreign::mark_unique_id(entry, column, statistics);
+	return earlier_hooks.relation_stats && earlier_hooks.relation_stats(root, entry, column, statistics);
+}
+
+void on_rel_pathlist(PlannerInfo *root, RelOptInfo *rel, Index number, RangeTblEntry *entry)
+{
+	if (earlier_hooks.rel_pathlist)
+		earlier_hooks.rel_pathlist(root, rel, number, entry);
+	search::add_search_paths(root, rel, entry);
+}
+
+void on_upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output, void *extra)
+{
+	if (earlier_hooks.upper_paths)
+		earlier_hooks.upper_paths(root, stage, input, output, extra);
+	search::add_late_row_sorts(root, stage, input, output);
+}
+
+void on_executor_start(QueryDesc *query, int flags)
+{
+	foreign::refuse_exchanged_tables(query);
+	(earlier_hooks.executor_start ? earlier_hooks.executor_start : standard_ExecutorStart)(query, flags);
+	pg::allow_hot_updates(query);
+}
+
+void on_object_access(ObjectAccessType access, Oid catalog, Oid id, int column, void *argument)
+{
+	if (earlier_hooks.object_access)
+		earlier_hooks.object_access(access, catalog, id, column, argument);
+	if (catalog != RelationRelationId || column != 0)
+		return;
+	if (access == OAT_POST_CREATE) {
+		hnsw::check_new_relation(id);
+		pages::note_replacement(id);
+	}
+	if (access == OAT_POST_ALTER && !static_cast<const ObjectAccessPostAlter *>(argument)->is_internal)
+		hnsw::invalidate_plans_of_index(id);
+	if (access == OAT_POST_ALTER || access == OAT_DROP)
+		pages::note_changed_relation(id);
+}
+
+void on_shmem_request()
+{
+	if (earlier_hooks.shmem_request)
+		earlier_hooks.shmem_request();
+	pages::request_launcher_memory();
+}
+
+void on_shmem_startup()
+{
+	if (earlier_hooks.shmem_startup)
+		earlier_hooks.shmem_startup();
+	pages::attach_launcher_memory();
+}
+
+void set_hooks()
+{
+	earlier_hooks.planner = std::exchange(planner_hook, on_planner);
+	earlier_hooks.relation_info = std::exchange(get_relation_info_hook, on_relation_info);
+	earlier_hooks.relation_stats = std::exchange(get_relation_stats_hook, on_relation_stats);
+	earlier_hooks.rel_pathlist = std::exchange(set_rel_pathlist_hook, on_rel_pathlist);
+	earlier_hooks.upper_paths = std::exchange(create_upper_paths_hook, on_upper_paths);
+	earlier_hooks.executor_start = std::exchange(ExecutorStart_hook, on_executor_start);
+	earlier_hooks.object_access = std::exchange(object_access_hook, on_object_access);
+	if (process_shared_preload_libraries_in_progress) {
+		earlier_hooks.shmem_request = std::exchange(shmem_request_hook, on_shmem_request);
+		earlier_hooks.shmem_startup = std::exchange(shmem_startup_hook, on_shmem_startup);
+	}
+}
+
+} /* namespace */
+
+} /* namespace vecext */
+
+extern "C" {
+PG_MODULE_MAGIC;
+
+PGDLLEXPORT void _PG_init(void);
+}
+
+void _PG_init(void)
+{
+	vecext::hnsw::load_pgvector_first(); /* it can fail, so nothing is defined before */
+	vecext::pg::define_settings();
+	vecext::search::define_filtered_scan();
+	vecext::hnsw::define_copies();
+	vecext::hnsw::define_gpu_setting();
+	vecext::pages::define_pinned_memory();
+	vecext::pages::define_merge_room();
+	vecext::pg::define_hot_updates(vecext::payload::keeps_index_entries);
+	vecext::foreign::define_read_consistency();
+	MarkGUCPrefixReserved("vecext");
+	vecext::hnsw::define_hnsw_options();
+	vecext::inverted::define_inverted_options();
+	vecext::pages::register_merges(vecext::inverted::kMethod);
+	vecext::pages::register_merges(vecext::hnsw::kMethod);
+	vecext::pages::define_merge_launcher();
+	vecext::pages::define_placement(vecext::hnsw::kMethod, vecext::inverted::kMethod);
+	vecext::pages::define_index_references();
+	vecext::pg::list_rows = vecext::payload::list_matching_rows;
+	vecext::set_hooks();
+}
