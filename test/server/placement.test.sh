@@ -153,6 +153,8 @@ read_often() { # CONDITION
 	echo "COPY ($scan UNION ALL $scan UNION ALL $scan UNION ALL $scan) TO STDOUT"
 }
 at_most "$(kept_after "$(read_often true)")" 0.1 "plain reads of TOAST evict searched pages"
+at_most "$(kept_after "SET vecext.storage_shortcuts = off; $(read_often "reuse_buffers('large')")")" 0.1 \
+	"so does reuse_buffers without storage shortcuts"
 at_least "$(kept_after "$(read_often "reuse_buffers('large')")")" 0.95 "with reuse_buffers they do not"
 at_least "$(kept_after "SELECT hnsw_stats('large_v')")" 0.95 "nor does hnsw_stats"
 at_least "$(kept_after "SELECT hnsw_check('large_v')")" 0.95 "nor hnsw_check"

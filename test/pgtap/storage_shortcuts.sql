@@ -1,0 +1,80 @@
+-- storage_shortcuts.sql: vecext.storage_shortcuts turns each shortcut off, and the answers stay the same.
+SELECT no_plan();
+LOAD 'vecext';
+
+SELECT is(current_setting('vecext.storage_shortcuts'), 'on', 'it is on by default');
+SELECT throws_ok('SET ROLE pg_monitor; SET vecext.storage_shortcuts = off', '42501', NULL, 'only superusers change it');
+
+-- Runs a query, and tells how much a counter of a relation's statistics rose.
+CREATE FUNCTION run(shortcuts boolean, query text, counter text, relation regclass, OUT answer text, OUT rise bigint)
+LANGUAGE plpgsql SET enable_seqscan = off AS $$
+DECLARE
+	reading text := format('SELECT pg_stat_get_xact_%s($1) - $2', counter);
+BEGIN
+	PERFORM set_config('vecext.storage_shortcuts', shortcuts::text, true);
+	EXECUTE reading INTO rise USING relation, 0;
+	EXECUTE format('SELECT array_agg(q)::text FROM (%s) q', query) INTO answer;
+	EXECUTE reading INTO rise USING relation, rise;
+END $$;
+
+-- `rises` is a condition on the counter's rises `fast` and `plain`. It proves that the two runs took different ways.
+CREATE FUNCTION both_ways(query text, counter text, relation regclass, rises text) RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE
+	plain record := run(false, query, counter, relation);
+	fast record := run(true, query, counter, relation);
+BEGIN
+	RETURN NEXT ok(fast.answer = plain.answer, 'same answer: ' || query);
+	RETURN NEXT is_empty(format('SELECT * FROM (VALUES (%s, %s)) r (fast, plain) WHERE NOT (%s)', fast.rise, plain.rise, rises),
+		format('%s: %s', counter, rises));
+END $$;
+
+CREATE FUNCTION toast_index(regclass) RETURNS regclass
+RETURN (SELECT indexrelid FROM pg_index JOIN pg_class c ON indrelid = reltoastrelid WHERE c.oid = $1);
+CREATE FUNCTION point_at(i int, dims int) RETURNS vector IMMUTABLE
+RETURN (SELECT array_agg(hashint8extended(i, d) % 1000)::real[]::vector FROM generate_series(1, dims) d);
+
+-- TOAST. Only PostgreSQL's scans count the entries that they return. The longest value spans three leaves.
+CREATE TABLE long (id int, payload jsonb, v vector(600));
+ALTER TABLE long ALTER payload SET STORAGE EXTERNAL;
+INSERT INTO long SELECT i, to_jsonb(repeat(md5(i::text), CASE i WHEN 90 THEN 50000 ELSE 3 * i END)), point_at(i, 600)
+FROM generate_series(1, 200) i;
+ALTER TABLE long ALTER payload SET STORAGE EXTENDED;
+INSERT INTO long VALUES (0, to_jsonb(repeat('compressed', 50000)));
+CREATE INDEX ON long USING hnsw (v vector_l2_ops) WITH (exact = heap);
+SELECT both_ways(query, 'tuples_returned', toast_index('long'), 'fast = 0 AND plain > 0') FROM unnest(ARRAY[
+	'SELECT md5(payload_json(payload)) FROM long',
+	'SELECT vector_norm(v) FROM long',
+	'SELECT id FROM long ORDER BY v <-> point_at(0, 600) LIMIT 10']) query;
+
+CREATE TABLE item (id int PRIMARY KEY, payload jsonb, v vector(96)) WITH (fillfactor = 80);
+CREATE INDEX item_n ON item USING gin (payload payload_integer_ops (path = 'n'));
+INSERT INTO item SELECT i, jsonb_build_object('n', nullif(i % 40, 0)), point_at(i, 96) FROM generate_series(1, 800) i;
+CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops);
+VACUUM ANALYZE item;
+DELETE FROM item WHERE id % 7 = 0;
+
+-- Buffers. A page that is pinned by its remembered buffer, or read without a pin, does not count as fetched.
+SELECT both_ways('SELECT id FROM item ORDER BY v <-> point_at(0, 96) LIMIT 10', 'blocks_fetched', 'item_v', '2 * fast < plain');
+
+-- GIN: every function that vecextd calls. Then a search, which takes PostgreSQL's bitmap instead.
+CREATE FUNCTION few() RETURNS jsonb IMMUTABLE RETURN '{"must": {"key": "n", "match": {"any": [3, 4]}}}'::jsonb;
+CREATE FUNCTION items(tid[]) RETURNS SETOF item LANGUAGE sql AS 'SELECT * FROM item WHERE ctid = ANY ($1)';
+SELECT both_ways(query, 'numscans', 'item_n', 'fast > 0 AND plain = 0') FROM unnest(ARRAY[
+	$$SELECT payload_count('item', few()), payload_count('item', few(), false)$$,
+	$$SELECT payload_count_missing('item', 'n', 'integer')$$,
+	$$SELECT payload_count_values('item', '{}', 5, 'n', 'integer', (SELECT count(*) FROM item))$$,
+	$$SELECT payload_facet('item_n'::regclass, 50)$$,
+	$$SELECT id FROM items(payload_sample('item', few(), 100)) ORDER BY id$$,
+	$$SELECT id FROM items(payload_first_by_key('item', few(), 5, 100)) WHERE id >= 100 ORDER BY id LIMIT 5$$,
+	$$SELECT id FROM items(payload_first_by_value('item', few(), 5, 'n', 'integer', false, NULL)) ORDER BY payload, id LIMIT 5$$]) query;
+SET vecext.filter_strategy = exact;
+SELECT both_ways('SELECT id FROM item WHERE payload_match(payload, few()) ORDER BY v <-> point_at(0, 96) LIMIT 10',
+	'tuples_returned', 'item_n', 'fast = 0 AND plain > 0');
+
+-- Heap-only updates.
+SET vecext.hot_payload_updates = on;
+CREATE FUNCTION stamp() RETURNS jsonb LANGUAGE sql
+AS $$UPDATE item SET payload = payload || jsonb_build_object('at', ctid) WHERE id = 1 RETURNING payload - 'at'$$;
+SELECT both_ways('SELECT stamp()', 'tuples_hot_updated', 'item', 'fast = 1 AND plain = 0');
+
+SELECT * FROM finish();
