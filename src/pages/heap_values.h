@@ -8,7 +8,7 @@
  */
 #pragma once
 
-#include "pages/table_fetch.h"
+#include "pg/heap_reader.h"
 #include "pg/storage/toast.h"
 
 extern "C" {
@@ -19,7 +19,8 @@ extern "C" {
 namespace vecext::pages {
 
 struct HeapValues {
-	TableFetch rows;
+	pg::HeapReader rows;
+	TupleTableSlot *slot;
 	IndexInfo *index_info;
 	EState *estate;
 	pg::ToastValues *toast;

@@ -18,8 +18,6 @@ namespace vecext::payload {
 
 namespace {
 
-static_assert(kOffsetBits == pg::gin::kOffsetBits);
-
 template <class T> int three_way(T a, T b)
 {
 	return (a > b) - (a < b);

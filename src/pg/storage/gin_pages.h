@@ -9,7 +9,7 @@
 
 #include <utility>
 
-#include "pg/compat.h"
+#include "pg/row_set.h"
 
 extern "C" {
 #include "access/gin.h"
@@ -19,8 +19,7 @@ extern "C" {
 
 namespace vecext::pg::gin {
 
-/* A row's address is packed as its block, followed by so many bits for its offset. */
-inline constexpr int kOffsetBits = 11;
+static_assert(kOffsetBits == 11, "a Row must be packed as in posting lists");
 
 inline constexpr BlockNumber kRootBlock = GIN_ROOT_BLKNO;
 
@@ -35,12 +34,11 @@ public:
 	uint32 bytes() const { return list_->nbytes; } /* at least one for each difference */
 	uint32 length() const;
 
-	/* Tests the packed rows that begin within the first `bytes`, until one passes. */
+	/* Tests the rows that begin within the first `bytes`, until one passes. */
 	template <class Test> [[gnu::always_inline]] bool any_row(uint32 bytes, Test test) const
 	{
 		const unsigned char *at = list_->bytes, *end = at + list_->nbytes, *enough = at + bytes;
-		const uint64 block = ItemPointerGetBlockNumberNoCheck(&list_->first);
-		for (uint64 row = block << kOffsetBits | list_->first.ip_posid; !test(row); row += read_varbyte(at, end))
+		for (Row row = row_at(list_->first); !test(row); row += read_varbyte(at, end))
 			if (at >= enough)
 				return false;
 		return true;
