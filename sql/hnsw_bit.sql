@@ -33,21 +33,23 @@ CREATE FUNCTION sample_bits(i int, len int) RETURNS bit varying LANGUAGE sql IMM
 	SELECT string_agg((abs(hashint8extended(i * 100000::bigint + d, 1)) % 2)::text, '' ORDER BY d)::bit varying
 	FROM generate_series(1, len) d
 $$;
-CREATE FUNCTION disagreements(op text, len int, k int) RETURNS bigint LANGUAGE plpgsql AS $$
+CREATE FUNCTION sample_queries(len int) RETURNS varbit[] LANGUAGE sql IMMUTABLE
+	RETURN ARRAY(SELECT sample_bits(100000 + i, len) FROM generate_series(1, 10) i);
+CREATE FUNCTION disagreements(op text, queries varbit[], k int) RETURNS bigint LANGUAGE plpgsql AS $$
 DECLARE
 	query text := format('SELECT array_agg(d) FROM (SELECT (val %1$s $1::bit(%3$s))::float4 AS d FROM s
-		WHERE val IS NOT NULL ORDER BY val %1$s $1::bit(%3$s) LIMIT %2$s) q', op, k, len);
+		WHERE val IS NOT NULL ORDER BY val %1$s $1::bit(%3$s) LIMIT %2$s) q', op, k, length(queries[1]));
 	by_index float4[];
 	by_scan float4[];
 	wrong bigint := 0;
 BEGIN
-	FOR i IN 1..10 LOOP
+	FOR i IN 1..cardinality(queries) LOOP
 		SET LOCAL enable_seqscan = off;
 		SET LOCAL enable_indexscan = on;
-		EXECUTE query INTO by_index USING sample_bits(100000 + i, len);
+		EXECUTE query INTO by_index USING queries[i];
 		SET LOCAL enable_seqscan = on;
 		SET LOCAL enable_indexscan = off;
-		EXECUTE query INTO by_scan USING sample_bits(100000 + i, len);
+		EXECUTE query INTO by_scan USING queries[i];
 		IF cardinality(by_index) <> cardinality(by_scan) OR EXISTS (
 			SELECT FROM unnest(by_index, by_scan) AS d (a, b) WHERE abs(a - b) > 1e-5 * (abs(b) + 1)) THEN
 			wrong := wrong + 1;
@@ -58,18 +60,20 @@ END
 $$;
 CREATE FUNCTION try_length(len int, rows int) RETURNS TABLE (op text, opclass text, values_in text,
 	built bigint, pending bigint, merged bigint, faults bigint) LANGUAGE plpgsql AS $$
+DECLARE
+	queries varbit[] := sample_queries(len);
 BEGIN
 	FOR op, opclass IN VALUES ('<~>', 'bit_hamming_ops'), ('<%>', 'bit_jaccard_ops') LOOP
 		EXECUTE format('CREATE TABLE s (id int, val bit(%s))', len);
 		INSERT INTO s SELECT i, sample_bits(i, len)::bit varying FROM generate_series(1, rows) i;
 		EXECUTE format('CREATE INDEX s_idx ON s USING hnsw (val %s)', opclass);
 		SELECT h.values_in INTO try_length.values_in FROM hnsw_stats('s_idx') h;
-		built := disagreements(op, len, 20);
+		built := disagreements(op, queries, 20);
 		INSERT INTO s SELECT i, sample_bits(i, len) FROM generate_series(rows + 1, rows * 3 / 2) i;
 		INSERT INTO s VALUES (0, NULL);
-		pending := disagreements(op, len, 20);
+		pending := disagreements(op, queries, 20);
 		PERFORM hnsw_merge('s_idx');
-		merged := disagreements(op, len, 20);
+		merged := disagreements(op, queries, 20);
 		SELECT count(*) FROM hnsw_check('s_idx', exclusive => true) c WHERE c.level = 'error' INTO faults;
 		DROP TABLE s;
 		RETURN NEXT;
@@ -98,4 +102,4 @@ CREATE INDEX ON t USING hnsw (varied bit_hamming_ops);
 CREATE INDEX ON t USING hnsw (bits bit_hamming_ops);
 CREATE INDEX ON t USING hnsw ((bits::bit(5)) bit_hamming_ops) WITH (code_bits = 1);
 DROP TABLE t;
-DROP FUNCTION try_length, disagreements, sample_bits;
+DROP FUNCTION try_length, disagreements, sample_queries, sample_bits;
