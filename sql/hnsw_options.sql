@@ -22,6 +22,8 @@ SET hnsw.scan_mem_multiplier = 1000;
 SET hnsw.no_such_setting = 1;
 RESET ALL;
 -- Settings that shape the plan's result are shown with it.
+SET jit_inline_above_cost = 500000; -- PostgreSQL's defaults, which the tests' server changes
+SET jit_optimize_above_cost = 500000;
 SET hnsw.ef_search = 100;
 EXPLAIN (COSTS OFF, SETTINGS) SELECT 1;
 RESET hnsw.ef_search;

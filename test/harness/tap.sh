@@ -33,6 +33,7 @@ tap_work=$repo/build/check/$tap_script
 . "$harness/wait.sh"
 . "$harness/faults.sh"
 . "$harness/no_cloud.sh"
+. "$harness/server_settings.sh"
 tap_cases=0
 tap_failures=0
 tap_finished=no
@@ -201,8 +202,7 @@ build_sidecar() {
 own_stage() { STAGE_BIN=$("$harness/stage.sh" "$tap_work/pg") || bail_out "PostgreSQL cannot be staged"; }
 
 # server_start NAME [setting=value ...]: a new server, or one stopped before in
-# this script. Without autovacuum, unless told: what it has done by now depends on the
-# machine's speed.
+# this script. The settings override those of server_settings.sh.
 server_start() {
 	local name=$1
 	shift
@@ -210,7 +210,7 @@ server_start() {
 		"$harness/server.sh" remove "$tap_work/$name"
 		tap_servers+=("$name")
 	fi
-	"$harness/server.sh" start "$tap_work/$name" autovacuum=off "$@" || bail_out "server $name does not start"
+	"$harness/server.sh" start "$tap_work/$name" "${server_settings[@]}" "$@" || bail_out "server $name does not start"
 	use "$name"
 }
 

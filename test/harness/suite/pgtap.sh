@@ -5,10 +5,11 @@
 # (plan or no_plan, cases, finish).
 set -uo pipefail
 cd "$(dirname "$0")/../../.."
+. test/harness/server_settings.sh
 dir=build/check/pgtap
 test/harness/server.sh remove "$dir"
 trap 'test/harness/server.sh finish "$dir" || exit 1' EXIT
-test/harness/server.sh start "$dir" fsync=off autovacuum=off || exit 1
+test/harness/server.sh start "$dir" fsync=off "${server_settings[@]}" || exit 1
 eval "$(test/harness/server.sh env "$dir")"
 
 shopt -s nullglob

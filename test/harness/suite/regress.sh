@@ -5,11 +5,12 @@
 # slow machine needs for them.
 set -uo pipefail
 cd "$(dirname "$0")/../../.."
+. test/harness/server_settings.sh
 dir=build/check/regress
 output=$dir.output
 test/harness/server.sh remove "$dir"
 trap 'test/harness/server.sh finish "$dir" || exit 1' EXIT
-test/harness/server.sh start "$dir" fsync=off autovacuum=off || exit 1
+test/harness/server.sh start "$dir" fsync=off "${server_settings[@]}" || exit 1
 
 rm -rf build/regress
 (
