@@ -17,6 +17,8 @@ from selenium.common import exceptions
 from selenium.webdriver import ActionChains, Keys
 from selenium.webdriver.support.ui import Select, WebDriverWait
 
+# It needs half the CPU of the whole browser. Debian's script in /usr/bin would leave it running after quit().
+PROGRAM = "/usr/lib/chromium/chromium-headless-shell"
 PICTURES = REPO / "build/check/dashboard/pictures"
 FILES = {"service.static_content_dir": os.environ.get("DASHBOARD_FILES")}
 DESKTOP, PHONE = (1360, 850), (400, 1100)
@@ -55,17 +57,17 @@ return [...document.querySelectorAll('a, button, input, select, textarea')]
 
 class Browser:
     def __enter__(self):
-        self.folder = Path(tempfile.mkdtemp(prefix="vecext-browser-"))
-        self.downloads = self.folder / "downloads"
+        self.downloads = Path(tempfile.mkdtemp(prefix="vecext-browser-"))
         options = webdriver.ChromeOptions()
-        options.binary_location = shutil.which("chromium")
-        for flag in [*FLAGS.split(), f"--user-data-dir={self.folder}/profile", *["--no-sandbox"] * (os.geteuid() == 0)]:
+        options.binary_location = PROGRAM
+        for flag in [*FLAGS.split(), *["--no-sandbox"] * (os.geteuid() == 0)]:
             options.add_argument(flag)
         options.set_capability("goog:loggingPrefs", {"browser": "ALL", "performance": "ALL"})
         options.add_experimental_option("perfLoggingPrefs", {"enablePage": False})
-        options.add_experimental_option("prefs", {"download.default_directory": str(self.downloads)})
         self.driver = webdriver.Chrome(options, webdriver.ChromeService(shutil.which("chromedriver")))
         self.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": KEEP_TOASTS})
+        saving = {"behavior": "allow", "downloadPath": str(self.downloads)}
+        self.driver.execute_cdp_cmd("Browser.setDownloadBehavior", saving)
         self.root, self.requests, self.expected = "", [], set()
         self.look("light", DESKTOP)
         PICTURES.mkdir(parents=True, exist_ok=True)
@@ -73,7 +75,7 @@ class Browser:
 
     def __exit__(self, *_):
         self.driver.quit()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        shutil.rmtree(self.downloads, ignore_errors=True)
 
     def run(self, script, *arguments):
         return self.driver.execute_script(script, *arguments)

@@ -198,7 +198,7 @@ def snapshots(browser, node):
     browser.go("snapshots")
     browser.picture("snapshots")
     browser.click("Upload a Qdrant snapshot")
-    broken = browser.folder / "notes.snapshot"
+    broken = browser.downloads / "notes.snapshot"
     broken.write_text("not a snapshot")
     browser.find("input", "Snapshot file").send_keys(str(broken))
     browser.sees("Replace the points that are now in notes")
