@@ -8,7 +8,8 @@
  */
 #pragma once
 
-#include "pages/toast_values.h"
+#include "pg/heap_reader.h"
+#include "pg/storage/toast.h"
 
 extern "C" {
 #include "nodes/execnodes.h"
@@ -18,10 +19,11 @@ extern "C" {
 namespace vecext::pages {
 
 struct HeapValues {
-	TableFetch rows;
+	pg::HeapReader rows;
+	TupleTableSlot *slot;
 	IndexInfo *index_info;
 	EState *estate;
-	ToastValues *toast;
+	pg::ToastValues *toast;
 	AttrNumber source; /* the column that values are read or computed from; 0 unless it is one of variable length */
 };
 
