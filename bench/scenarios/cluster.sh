@@ -73,7 +73,7 @@ scenario_scale() { measure_nodes scale.py "$1"; }
 ## dashboard         its size, the time to draw 100 points, searches beside an idle screen for TURN_SECONDS=15
 ##                     needs Chromium; COMMIT_BEFORE=commit also compares that commit's quickstart with HEAD's
 scenario_dashboard() {
-	hash chromium chromedriver || fail "the browser is missing: .ci/deps.sh packages-dashboard.txt"
+	hash chromium-headless-shell chromedriver || fail "the browser is missing: .ci/deps.sh packages-dashboard.txt"
 	install_requirements bench/cluster
 	no_proxy=127.0.0.1,localhost measure_nodes dashboard.py
 }

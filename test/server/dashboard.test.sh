@@ -7,7 +7,7 @@
 # shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
-has_tools chromium chromedriver || skip_all "$missing; run .ci/deps.sh packages-dashboard.txt"
+has_tools chromium-headless-shell chromedriver || skip_all "$missing; run .ci/deps.sh packages-dashboard.txt"
 python_client python || skip_all "qdrant-client: $missing"
 export CLIENT_PYTHON=$client_dir/bin/python
 build_sidecar
