@@ -7,6 +7,7 @@ cd "$(dirname "$0")/../../.."
 
 # These mostly repeat code that other tests reach, and are slow here. The suite "unit" runs them.
 slow='UpperLevelsMoveToo|InterruptedPointsAreLinkedOnce|IntegerGrid|RescoringFindsTheNearest'
+slow+='|TheErrorOfTheTheory|TheErrorOfTheSample|AreFoundInAnyLayout|GraphIsAsGoodAsInMemory'
 [ -z "${VECEXT_TEST_LONG:-}" ] || slow=
 [ -z "$slow" ] || echo "# left to make check-long: the slowest tests"
 test/sanitize/build.sh address vecext_unit
