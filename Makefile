@@ -106,9 +106,9 @@ stop: ## Stop the servers of the quickstart and the cluster demo
 	@test/harness/server.sh stop "$${VECEXT_STORAGE:-storage}"
 
 .PHONY: check check-more check-long
-check: ## Run the main tests against throw-away servers (SUITES="lint unit ..." for any others)
-	@.ci/deps.sh $(if $(SUITES),,packages-build.txt packages-cluster.txt packages.txt)
-	@test/harness/run_all --tier check $(SUITES)
+check: ## Run the main tests against throw-away servers (MORE=yes adds check-more; SUITES="lint unit ..." names others)
+	@.ci/deps.sh $(if $(SUITES)$(filter yes,$(MORE)),,packages-build.txt packages-cluster.txt packages.txt)
+	@test/harness/run_all $(if $(filter yes,$(MORE)),,--tier check) $(SUITES)
 check-more: deps ## Run the other tests that CI runs
 	@test/harness/run_all --tier more $(SUITES)
 check-long: deps ## Run all tests at full length, for hours (PART=N for half an hour of them)
@@ -140,7 +140,7 @@ lint: ## Check the format, and run the checks of test/lint
 	@test/harness/run_all lint
 tidy: ## Run clang-tidy over the core (slow; not part of check)
 	cmake -S src/core -B $(BUILD)/tidy -DVECEXT_UNITY=OFF -DCMAKE_EXPORT_COMPILE_COMMANDS=ON >/dev/null
-	run-clang-tidy-16 -quiet -p $(BUILD)/tidy -j $(JOBS) -extra-arg=-Wno-unknown-warning-option 'src/core/'
+	run-clang-tidy-22 -quiet -p $(BUILD)/tidy -j $(JOBS) -extra-arg=-Wno-unknown-warning-option 'src/core/'
 
 .PHONY: clean
 clean: ## Remove everything that was built (not ./storage)

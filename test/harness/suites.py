@@ -7,6 +7,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 REPO = Path(__file__).resolve().parents[2]
+TABLE = REPO / "test/suites.tsv"
+BUILDS_AT_A_TIME = 2  # each has JOBS compilers, and the second one fills the gaps of the first
 
 
 @dataclass(frozen=True)
@@ -40,7 +42,7 @@ def read_row(line: str) -> Suite:
 
 def read_table() -> dict[str, Suite]:
     table: dict[str, Suite] = {}
-    for number, line in enumerate((REPO / "test/suites.tsv").read_text(encoding="utf-8-sig").splitlines(), 1):
+    for number, line in enumerate(TABLE.read_text(encoding="utf-8-sig").splitlines(), 1):
         if not line.strip() or line.startswith("#"):
             continue
         try:
@@ -65,6 +67,17 @@ def with_prerequisites(table: dict[str, Suite], names: Iterable[str]) -> list[Su
 
 def count_parts(table: dict[str, Suite]) -> int:
     return 1 + max(suite.part or 0 for suite in table.values())
+
+
+def suites_at_a_time(cores: int, *, is_long: bool) -> int:
+    """CI's suites wait for half of their time, while the long ones mostly compute."""
+    return min(cores + 1 if is_long else 2 * cores, 8)
+
+
+def read_times(path: Path) -> dict[str, tuple[float, float]]:
+    """The latest wall and CPU seconds of each suite, from a file of timed.py."""
+    rows = map(str.split, path.read_text(encoding="utf-8").splitlines())
+    return {name: (float(wall), float(cpu)) for wall, cpu, _, name in rows}
 
 
 if __name__ == "__main__":

@@ -41,4 +41,5 @@ fails "removal leaves nothing" ls -d $places
 rm -rf "$closed"
 
 . "$repo/test/server/harness/failures.sh"
+. "$repo/test/server/harness/schedule.sh"
 done_testing

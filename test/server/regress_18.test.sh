@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# regress_18.test.sh: the SQL regression tests in conda-forge's PostgreSQL 18.
+# regress_18.test.sh: the SQL regression tests and the pgTAP tests in conda-forge's PostgreSQL 18.
 # shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 # shellcheck source=test/harness/other_postgresql.sh
 . "$harness/other_postgresql.sh"
 
 conda_postgresql 18
-test_in_postgresql regress
+test_in_postgresql regress pgtap
 done_testing
