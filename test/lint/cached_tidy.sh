@@ -1,21 +1,22 @@
 #!/usr/bin/env bash
 # cached_tidy.sh: runs clang-tidy on a unit, unless the same input has passed before.
 #
-# usage: cached_tidy.sh CACHE HEADER_FILTER UNIT COMPILER_FLAG...     from the root of the tree
+# usage: cached_tidy.sh CACHE LIST UNIT COMPILER_FLAG...     from the root of the tree
 #
-# The input is the text of the unit and of all its headers, the options and the tool's version. The
-# filter follows from exempt.txt, which stands for it here, so that a new file leaves other units cached.
+# LIST is a file with the paths whose findings count. The input is the tool's version, its options, the
+# text of all that the unit includes, and which of that is in LIST. So other entries leave the unit cached.
 set -euo pipefail
-cache=$1 filter=$2 unit=$3
+cache=$1 list=$2 unit=$3
 shift 3
 
+included=$(clang++-22 -M "$@" "$unit" | sed 's/^[^ ]*://; s/\\$//' | xargs realpath --relative-base=.)
+checked=$(grep -xFf "$list" <<<"$included" | paste -sd '|')
 key=$({
-	clang++-16 --version && echo "$*" && cat "$0" .clang-tidy && grep -E '[.](cpp|h)$' test/lint/exempt.txt &&
-		clang++-16 -E -frewrite-includes "$@" "$unit"
+	clang++-22 --version && echo "$* $checked" && xargs b2sum "$0" .clang-tidy <<<"$included"
 } | sha256sum | cut -d ' ' -f 1)
 [ ! -e "$cache/$key" ] || exit 0
 
 # The static analyzer would take several times as long.
-clang-tidy-16 --quiet --checks='-clang-analyzer-*' --header-filter="$filter" "$unit" -- "$@"
+clang-tidy-22 --quiet --checks='-clang-analyzer-*' --header-filter="(^|/)($checked)\$" "$unit" -- "$@"
 mkdir -p "$cache"
 touch "$cache/$key"

@@ -39,7 +39,7 @@ part_tidy() {
 	for source in src/core/*/*neon*.cpp; do
 		features=
 		[[ $source != *_dot.cpp ]] || features=+dotprod
-		ok "clang-tidy: $source" clang-tidy-16 --quiet --checks='-clang-analyzer-*' --header-filter=neon "$source" -- \
+		ok "clang-tidy: $source" clang-tidy-22 --quiet --checks='-clang-analyzer-*' --header-filter=neon "$source" -- \
 			--target=aarch64-linux-gnu -march=armv8-a$features -std=c++20 -w -Isrc -Iinclude
 	done
 }

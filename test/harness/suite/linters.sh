@@ -67,16 +67,16 @@ tidy_units() {
 
 # A header is checked with the sources that include it.
 lint_cpp() {
-	local work=build/linters-cpp proto units checked
-	has_tools clang-tidy-16 || { skip clang-tidy "$missing" && return; }
+	local work=build/linters-cpp proto units
+	has_tools clang-tidy-22 || { skip clang-tidy "$missing" && return; }
 	mkdir -p "$work/messages"
 	while read -r proto; do
 		protoc --proto_path="${proto%/*}" --cpp_out="$work/messages" "$proto"
 	done < <(find cluster -name '*.proto')
 	units=$(tidy_units "$work") || bail_out "cmake/unity.py failed"
-	checked=$(files '(cpp|h)' none | paste -sd '|')
+	files '(cpp|h)' none >"$work/checked"
 	check clang-tidy "$units" -P "${JOBS:-$(nproc)}" -I '{}' \
-		test/lint/cached_tidy.sh "$test_cache/clang-tidy" "(^|/)($checked)\$" '{}' -std=c++20 -w \
+		test/lint/cached_tidy.sh "$test_cache/clang-tidy" "$work/checked" '{}' -std=c++20 -w \
 		-D_GNU_SOURCE -DSPDLOG_FMT_EXTERNAL -DSPDLOG_COMPILED_LIB -DVECEXT_TEST_DATA='"data"' \
 		-Isrc -Iinclude -Icluster -Ibench -Itest/unit -isystem "$work/messages" \
 		-isystem "$(pg_config --includedir)" -isystem "$(pg_config --includedir-server)"
