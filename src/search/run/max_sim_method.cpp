@@ -9,7 +9,7 @@
 #include <new>
 
 #include "inverted/search/max_sim_search.h"
-#include "pages/toast_values.h"
+#include "pg/storage/toast.h"
 #include "search/run/exact_batch.h"
 #include "search/run/exact_search.h"
 #include "search/run/explain_lines.h"
@@ -28,7 +28,7 @@ namespace vecext::search {
 struct MaxSimState final : inverted::MaxSimTable {
 	FilteredSearch *search = nullptr;
 	Relation index = nullptr;
-	pages::ToastValues *toast = nullptr;
+	pg::ToastValues *toast = nullptr;
 	inverted::MaxSimCounters counters = {};
 
 	/* Of one query, in its context. */
@@ -38,7 +38,7 @@ struct MaxSimState final : inverted::MaxSimTable {
 
 	bool may_pass(postings::Row row) override
 	{
-		return strategy != Strategy::kSteered || has_member(*search->bitmap.members, id_of(row));
+		return strategy != Strategy::kSteered || search->bitmap.members->may_have(pg::row_at(row.block, row.offset));
 	}
 
 	bool passes(postings::Row row, bool *all_dead) override
@@ -46,7 +46,7 @@ struct MaxSimState final : inverted::MaxSimTable {
 		const SearchPlan &plan = search->plan;
 		/* A bound on the distance from another query is a filter like any other. */
 		ExprState *filter = plan.on_result != nullptr && !search->query.spec.ranged ? plan.quals : plan.filter;
-		return read_row(plan.reader, id_of(row), plan.snapshot, plan.probe, all_dead) &&
+		return fetch_row(plan, id_of(row), plan.probe, all_dead) &&
 			   vecext::search::passes(plan, search->counters, filter, plan.probe);
 	}
 
@@ -60,7 +60,7 @@ struct MaxSimState final : inverted::MaxSimTable {
 		MemoryContext caller = MemoryContextSwitchTo(plan.filter_context->ecxt_per_tuple_memory);
 		NullableDatum value = value_of_row(plan, plan.probe);
 		if (!value.isnull)
-			value.value = pages::detoasted(toast, value.value);
+			value.value = pg::detoasted(toast, value.value);
 		MemoryContextSwitchTo(caller);
 		return value;
 	}
@@ -129,11 +129,8 @@ void open_max_sim_rows(FilteredSearch *search)
 	const ScanQuery &query = search->query;
 	const double wanted = max_sim_rows_wanted(query.estimates);
 	const bool is_steered = state.strategy == Strategy::kSteered;
-	if (is_steered) {
-		MemoryContext caller = MemoryContextSwitchTo(search->bitmap.context);
-		index_members(search->bitmap.members);
-		MemoryContextSwitchTo(caller);
-	}
+	if (is_steered)
+		search->bitmap.members->rows.prepare_lookups();
 	const inverted::MaxSimOptions options = {
 		.wanted = static_cast<uint64>(std::ceil(wanted)),
 		.nulls_first = (query.spec.unindexed & hnsw::kUnindexedNull) != 0,
@@ -220,12 +217,12 @@ void begin_max_sim(FilteredSearch *search, Relation index)
 	search->max_sim = new (palloc(sizeof(MaxSimState))) MaxSimState;
 	search->max_sim->search = search;
 	search->max_sim->index = index;
-	search->max_sim->toast = pages::open_toast_values();
+	search->max_sim->toast = pg::open_toast_values();
 }
 
 void end_max_sim(FilteredSearch *search)
 {
-	pages::close_toast_values(search->max_sim->toast);
+	pg::close_toast_values(search->max_sim->toast);
 }
 
 void forget_max_sim_query(FilteredSearch *search)
