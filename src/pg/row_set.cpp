@@ -9,6 +9,23 @@
 
 namespace vecext::pg {
 
+void RowSet::append(std::span<const Row> rows)
+{
+	/* A selective filter gives one row for most pages. */
+	if (rows.size() == 1 && size_ == 0 && list_.size() < list_.capacity())
+		return list_.push_back(rows.front());
+	constexpr size_t kFirstCapacity = 256;
+	if (const size_t needed = list_.size() + rows.size(); needed > list_.capacity()) {
+		if (std::bit_ceil(needed) * sizeof(Row) > Size{1024} * work_mem)
+			move_list_if_dense(sizeof(Row) / sizeof(uint32));
+		list_.reserve(std::max(std::bit_ceil(list_.size() + rows.size()), kFirstCapacity));
+	}
+	for (; !rows.empty() && chunk_of(rows.front()) < size_; rows = rows.subspan(1))
+		add(rows.front());
+	list_.resize(list_.size() + rows.size());
+	std::ranges::copy_backward(rows, list_.end());
+}
+
 bool RowSet::is_listed(Row row) const
 {
 	return std::ranges::binary_search(list_, row);
@@ -16,14 +33,8 @@ bool RowSet::is_listed(Row row) const
 
 void RowSet::prepare_lookups()
 {
-	move_list_if_dense(64);
-}
-
-/* The list is full, and is about to double. */
-void RowSet::limit_list()
-{
-	if (2 * sizeof(Row) * list_.size() > Size{1024} * work_mem)
-		move_list_if_dense(sizeof(Row) / sizeof(uint32));
+	constexpr uint64 kMaxBlocksPerRow = 64; /* beyond it, clearing the bitmap costs more than it saves */
+	move_list_if_dense(kMaxBlocksPerRow);
 }
 
 void RowSet::move_list_if_dense(uint64 max_blocks_per_row)
@@ -31,8 +42,13 @@ void RowSet::move_list_if_dense(uint64 max_blocks_per_row)
 	if (list_.empty() || block_of(list_.back()) - size_ / kPlanes * kChunkBlocks > max_blocks_per_row * list_.size())
 		return;
 	cover(block_of(list_.back()) + 1);
-	for (const Row row : list_)
-		add(row);
+	for (const Row *row = list_.begin(), *end = list_.end(); row != end;) {
+		const Row last_of_word = *row | (kWordBits - 1);
+		uint32 bits = 0;
+		for (; row != end && *row <= last_of_word; row++)
+			bits |= bit_of(*row);
+		word_of(last_of_word) = bits;
+	}
 	list_.clear();
 }
 

@@ -63,25 +63,12 @@ public:
 	/* A bitmap of so many blocks. */
 	explicit RowSet(BlockNumber blocks) { cover(blocks); }
 
-	/* The row must lie behind all members. */
-	void append(Row row)
-	{
-		if (unlikely(list_.size() == list_.capacity()))
-			limit_list();
-		if (chunk_of(row) < size_)
-			add(row);
-		else
-			list_.push_back(row);
-	}
+	/* The rows must ascend, and lie behind all members. */
+	void append(std::span<const Row> rows);
+	void append(Row row) { append({&row, 1}); }
 
 	/* The row must lie within the blocks of the bitmap. */
-	void add(Row row)
-	{
-		uint32 *&chunk = chunks_[chunk_of(row)];
-		if (unlikely(chunk == nullptr))
-			chunk = new_chunk();
-		chunk[block_of(row) % kChunkBlocks] |= bit_of(row);
-	}
+	void add(Row row) { word_of(row) |= bit_of(row); }
 
 	bool has(Row row) const
 	{
@@ -149,9 +136,17 @@ private:
 		return (row >> kOffsetBits) / kChunkBlocks * kPlanes + offset_of(row) / kWordBits;
 	}
 	static uint32 bit_of(Row row) { return uint32{1} << row % kWordBits; }
+
+	uint32 &word_of(Row row)
+	{
+		uint32 *&chunk = chunks_[chunk_of(row)];
+		if (unlikely(chunk == nullptr))
+			chunk = new_chunk();
+		return chunk[block_of(row) % kChunkBlocks];
+	}
+
 	[[gnu::pure]] bool is_listed(Row row) const;
 	void cover(BlockNumber blocks);
-	void limit_list();
 	void move_list_if_dense(uint64 max_blocks_per_row);
 	uint32 *new_chunk() const;
 	/* Lists the blocks with members among those of chunk `first`, and counts them and their planes. */

@@ -106,6 +106,19 @@ struct QualReader {
 	}
 };
 
+void copy_candidates(const Candidates &found, pg::FilterRows &result)
+{
+	BlockNumber last_unsure = InvalidBlockNumber;
+	found.rows.for_each_batch<256>([&](std::span<const Row> rows) {
+		result.rows.append(rows);
+		for (const Row row : rows)
+			if ((found.all_unsure || found.unsure.has(row)) && block_of(row) != last_unsure) {
+				last_unsure = block_of(row);
+				result.recheck.append(row_at(last_unsure, 0));
+			}
+	});
+}
+
 pg::Listed list_from(PayloadTable &table, const pg::RowListing &listing, QualReader reader)
 {
 	const List *all = reader.scan->plan->qual;
@@ -128,14 +141,7 @@ pg::Listed list_from(PayloadTable &table, const pg::RowListing &listing, QualRea
 	}
 	if (found.is_inverted)
 		return found.is_cut_short ? pg::Listed::kTooCostly : pg::Listed::kUnable;
-	BlockNumber last_unsure = InvalidBlockNumber;
-	found.rows.for_each([&](Row row) {
-		listing.result.rows.append(row);
-		if ((found.all_unsure || found.unsure.has(row)) && block_of(row) != last_unsure) {
-			last_unsure = block_of(row);
-			listing.result.recheck.append(row_at(last_unsure, 0));
-		}
-	});
+	copy_candidates(found, listing.result);
 	return found.all_unsure || list_length(quals) < list_length(all) ? pg::Listed::kByPart : pg::Listed::kByWholeFilter;
 }
 

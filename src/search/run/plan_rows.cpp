@@ -86,12 +86,16 @@ void take_bitmap(TIDBitmap *bitmap, pg::FilterRows &result)
 {
 	pg::for_each_bitmap_page(bitmap, [&](BlockNumber block, const OffsetNumber *offsets, int count, bool recheck) {
 		CHECK_FOR_INTERRUPTS();
-		if (count < 0)
+		if (count < 0) {
 			result.lossy.append(pg::row_at(block, 0));
-		else if (recheck)
+			return;
+		}
+		if (recheck)
 			result.recheck.append(pg::row_at(block, 0));
+		pg::Row rows[MaxHeapTuplesPerPage];
 		for (int i = 0; i < count; i++)
-			result.rows.append(pg::row_at(block, offsets[i]));
+			rows[i] = pg::row_at(block, offsets[i]);
+		result.rows.append(std::span(rows, count));
 	});
 	tbm_free(bitmap);
 }
@@ -132,8 +136,7 @@ bool read_btree_rows(PlanState *source, Relation table, double budget, pg::Filte
 	} else if (listed) {
 		sort_row_keys(keys);
 		/* VACUUM may have let a new row take the place of one that the scan had met. */
-		for (const pg::Row row : std::span(keys.begin(), std::unique(keys.begin(), keys.end())))
-			result.rows.append(row);
+		result.rows.append({keys.begin(), std::unique(keys.begin(), keys.end())});
 	} else {
 		take_bitmap(bitmap, result);
 	}
