@@ -8,7 +8,7 @@
  */
 #pragma once
 
-#include "pg/recent_buffers.h"
+#include "pg/storage/recent_buffers.h"
 #include "pg/row_set.h"
 
 extern "C" {
