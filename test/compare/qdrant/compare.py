@@ -8,35 +8,40 @@ import time
 from collections import Counter
 
 import httpx
+import psycopg
 from deliberate import explain
 from edge_peer import EdgePeer
 from grpc_peer import GrpcPeer
 from pair import Difference, Pair
-from peer import READS, ROUTES, Inexpressible, Step
-from random_cases import random_steps
+from peer import READS, ROUTES, Inexpressible, Peer, Step
+from random_cases import ROUND, random_case
 from reduction import Reduction
 from rest_peer import RestPeer
+from steered_peer import SteeredPeer
 
 
 def main() -> int:
     options = parse_options()
     theirs = RestPeer(options.qdrant) if options.qdrant else EdgePeer()
-    pairs = [("REST", Pair(RestPeer(options.url), theirs))]
+    peers: list[tuple[str, Peer]] = [("REST", RestPeer(options.url))]
     if options.grpc_port:
-        pairs.append(("gRPC", Pair(GrpcPeer(options.url, options.grpc_port), theirs)))
+        peers.append(("gRPC", GrpcPeer(options.url, options.grpc_port)))
+    database = psycopg.connect(options.postgres, autocommit=True) if options.postgres else None
     counts = Counter({"cases": 0, "differences": 0})
     deadline = time.monotonic() + options.seconds
-    for case in range(options.first_case, options.first_case + options.cases):
-        transport, pair = pairs[case % len(pairs)]
+    for number in range(options.first_case, options.first_case + options.cases):
+        case = random_case(options.seed, number)
+        transport, ours = peers[number % len(peers)]
+        pair = Pair(SteeredPeer(ours, database, case, counts) if database else ours, theirs)
         counts.update(["cases", f"cases over {transport}"])
         try:
-            if difference := run_case(pair, random_steps(options.seed, case), counts):
+            if difference := run_case(pair, case.steps, counts):
                 counts["differences"] += 1
-                print(f"Difference over {transport} with --seed {options.seed} --first-case {case} --cases 1")
+                print(f"Difference over {transport} with --seed {options.seed} --first-case {number} --cases 1")
                 show(Reduction(pair, difference, is_unexplained).of_everything())
         finally:
             pair.drop()
-        if time.monotonic() > deadline:
+        if time.monotonic() > deadline and counts["cases"] >= len(ROUND):
             break
     print("\n".join(f"{name}: {count}" for name, count in sorted(counts.items())))
     return 1 if counts["differences"] else 0
@@ -46,9 +51,10 @@ def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description="Compares vecextd with Qdrant on random requests.")
     parser.add_argument("url", help="the REST address of vecextd")
     parser.add_argument("--grpc-port", type=int, help="its gRPC port; every second case then goes over gRPC")
+    parser.add_argument("--postgres", metavar="DSN", help="its throw-away PostgreSQL, to make searches walk graphs")
     parser.add_argument("--qdrant", metavar="URL", help="a Qdrant server to use in place of qdrant-edge-py")
     parser.add_argument("--seed", type=int, default=1, metavar="N")
-    parser.add_argument("--seconds", type=float, default=30, metavar="S", help="begin no case after this time")
+    parser.add_argument("--seconds", type=float, default=30, metavar="S", help="stop after this time and six cases")
     parser.add_argument("--cases", type=int, default=sys.maxsize, metavar="N", help="run at most so many cases")
     parser.add_argument("--first-case", type=int, default=0, metavar="N")
     return parser.parse_args()

@@ -1,15 +1,19 @@
 # random_steps.py: a random case: a collection, then updates and reads of it.
 #
 # Vector `a` is float32 and has no ties, so a prefetch by it has one right answer. Vector `b` has any datatype.
-# Collections are too small for a graph, so all searches are exact.
+# Collections are so small that even a search of a graph finds the nearest points.
 from peer import Json, Step
 from random_filters import IDS, ODD_PATHS, RandomFilters
 
-DISTANCES = ["Cosine", "Dot", "Euclid", "Manhattan"]
+DISTANCES = ("Cosine", "Dot", "Euclid", "Manhattan")
 STEPS = 150
 
 
 class RandomSteps(RandomFilters):
+    # Of vector `a`.
+    size = 4
+    distances: tuple[str, ...] = DISTANCES
+
     def __init__(self, seed: str) -> None:
         super().__init__(seed)
         self.indexes: dict[str, str] = {}
@@ -17,7 +21,7 @@ class RandomSteps(RandomFilters):
     def case(self) -> list[Step]:
         datatype = self.choice(["float32", "float16", "uint8"])
         vectors = {
-            "a": {"size": 4, "distance": self.choice(DISTANCES)},
+            "a": {"size": self.size, "distance": self.choice(self.distances)},
             "b": {"size": 3, "distance": self.choice(DISTANCES), "datatype": datatype},
         }
         indexed_share = self.choice([0, 0.5, 1, 1])
@@ -29,7 +33,7 @@ class RandomSteps(RandomFilters):
     def vector(self, name: str = "a") -> Json:
         if name == "b":
             return self.choice([[0, 0, 0], [2.75, -1, 30]]) if self.chance(0.05) else self.choices(range(1, 10), k=3)
-        return [round(self.uniform(-1, 1), 7) for _ in range(4)]
+        return [round(self.uniform(-1, 1), 7) for _ in range(self.size)]
 
     def point(self, id_: Json) -> Json:
         vectors = self.some(0.9, a=self.vector(), b=self.vector("b"))
