@@ -38,7 +38,7 @@ alike() {
 	hnsw_clean "$1"
 }
 
-for name in plain coded product apart large half bits sparse taxi cosine jaccard dots; do
+for name in plain rounded coded product apart large half bits sparse taxi cosine jaccard dots; do
 	layout $name
 	rows=1000
 	case $name in sparse) rows=2000 ;; taxi) rows=4000 ;; esac # more than 1 MB
@@ -49,11 +49,11 @@ for name in plain coded product apart large half bits sparse taxi cosine jaccard
 	at_least "$serial_recall" $least "$name: recall of a serial build"
 	hnsw_clean "$name, serial"
 	alike "$name, parallel" ""
-	case $name in coded | half | bits | sparse)
+	case $name in rounded | half | bits | sparse)
 		alike "$name, concurrently" "" "REINDEX INDEX CONCURRENTLY items_v"
 		;;
 	esac
-	case $name in coded | apart | sparse | taxi)
+	case $name in rounded | apart | sparse | taxi)
 		spills=1 alike "$name, beyond memory" "SET maintenance_work_mem = '1MB'"
 		spills=1 alike "$name, interrupted every millisecond" "SET maintenance_work_mem = '1MB'; SET client_connection_check_interval = '1ms'"
 		;;
@@ -80,7 +80,7 @@ server_crash build
 server_start build fsync=off jit=off max_worker_processes=16 max_parallel_maintenance_workers=4
 hnsw_clean "on pages, after a crash"
 
-layout coded
+layout rounded
 hnsw_table 1500
 hint=$(psql -XAtq -c "SET maintenance_work_mem = '2MB'" -c "REINDEX INDEX items_v" 2>&1 | sed -n 's/^HINT:.*maintenance_work_mem to about \([0-9]*\) MB.$/\1/p')
 at_least "${hint:-none}" 3 "a build beyond memory says how much it would take"

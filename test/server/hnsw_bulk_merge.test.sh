@@ -84,7 +84,7 @@ done
 
 # ---- the background worker ----
 
-layout coded
+layout rounded
 backlog_for_worker() {
 	hnsw_table 0 "pending_limit = 100000"
 	insert 1 1000

@@ -6,7 +6,7 @@
 
 server_start cancel fsync=off jit=off shared_buffers=128MB maintenance_work_mem=256MB autovacuum=off
 hnsw_prepare
-layout coded
+layout rounded
 
 # cpu: milliseconds of processor time that the server has used, by processes that ended
 # too. What is cancelled at once uses little more; how long that takes is up to what else
@@ -23,7 +23,7 @@ cpu() {
 # ---- build ----
 
 hnsw_table 100
-sql "DROP INDEX items_v; INSERT INTO items (id, seed, v) SELECT i, i, ARRAY(SELECT random() FROM generate_series(1, 128) WHERE i > 0)::real[]::vector
+sql "DROP INDEX items_v; INSERT INTO items (id, seed, v) SELECT i, i, ARRAY(SELECT random() FROM generate_series(1, 256) WHERE i > 0)::real[]::vector
 	FROM generate_series(1000, 25000) AS i"
 threads=2
 build="SET max_parallel_maintenance_workers = $((threads - 1)); CREATE INDEX items_v ON items USING hnsw (v vector_l2_ops) WITH (ef_construction = 1000)"

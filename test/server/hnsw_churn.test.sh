@@ -48,7 +48,7 @@ churn() {
 }
 
 churn "plain, pending" plain 800 "pending_limit = 100"
-churn "coded, classical" coded 300 "pending_limit = 0"
+churn "rounded, classical" rounded 300 "pending_limit = 0"
 churn "coded, from empty" coded 0 "pending_limit = 20"
 churn "values apart" apart 300 "pending_limit = 30"
 churn "values in chunks" chunks 200 "pending_limit = 30"
@@ -62,7 +62,7 @@ with_copy() {
 	PGOPTIONS="-c hnsw.debug_build_copy=on" churn "copy, $1" "${@:2}"
 	at_least "$(sql "SELECT copy_searches FROM hnsw_copy_stats('items_v')")" 50 "copy, $1: searches of it"
 }
-with_copy "from empty" coded 0 "pending_limit = 20"
+with_copy "from empty" rounded 0 "pending_limit = 20"
 with_copy "inner product, classical" product 300 "pending_limit = 0"
 with_copy "a node a page" lone 300 "pending_limit = 30"
 with_copy "rounded" rounded 600 "pending_limit = 50"

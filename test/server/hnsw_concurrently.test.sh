@@ -17,7 +17,7 @@ built() {
 }
 
 for options in "pending_limit = 20" "pending_limit = 0"; do
-	layout coded
+	layout rounded
 	hnsw_table 1000 "$options"
 	sql "DROP INDEX items_v"
 	load_begin "$seconds" 3 insert@6 update@3 touch@3 delete@5 abort@1

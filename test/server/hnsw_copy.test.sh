@@ -64,7 +64,7 @@ done
 
 # ---- new files ----
 
-layout coded
+layout rounded
 hnsw_table 300
 pid=$(prewarm && keeper)
 for statement in "REINDEX INDEX items_v" "REINDEX INDEX CONCURRENTLY items_v" "VACUUM FULL items" \

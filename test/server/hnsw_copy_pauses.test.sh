@@ -24,7 +24,7 @@ cancel() {
 
 # ---- a merge stands, or is cancelled; rows with an odd id join the node of the even row before them ----
 
-layout coded
+layout rounded
 for point in placed:3 "copy step" "copy step:25" "copy step:200" "page done" "page marked"; do
 	for ending in resume cancel; do
 		hnsw_table 100 "pending_limit = 100000"
@@ -59,7 +59,7 @@ done
 
 # ---- a build is cancelled, the index changes, and another session goes on ----
 
-for point in "copy step:30" "copy step:150" "copy step:380"; do
+for point in "copy step:30" "copy step:150" "copy step:300"; do
 	hnsw_table 300 "pending_limit = 100000"
 	stop_at "$point" build "SELECT hnsw_prewarm('items_v')"
 	cancel

@@ -50,7 +50,7 @@ replace_rows() {
 
 # ---- without a follower ----
 
-layout coded
+layout rounded
 replayed hnsw_table 200 "pending_limit = 0"
 is "$(graph_way)" "pages (copy not built)" "a standby begins without a copy"
 prewarm
@@ -91,7 +91,7 @@ eventually copy graph_way "the copy serves while replay waits for a lock"
 sql "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'holder'" >/dev/null
 wait $!
 
-replayed insert 204 400
+replayed insert 1001 1900
 is "$(graph_way):$(missed_rows)" "$behind:0" "after many changes searches read pages, and miss no row"
 
 remove_wal() { sql -c "SELECT pg_switch_wal()" -c CHECKPOINT -c "SELECT pg_switch_wal()" CHECKPOINT >/dev/null; }

@@ -79,7 +79,7 @@ hnsw_clean "after VACUUM"
 # ---- one side ends ----
 
 # Merging these takes far longer than the cases below.
-layout coded
+layout rounded
 backlog 7000 "m = 100, ef_construction = 1000"
 # Enough for helpers, whatever was merged so far. One of 250 rows asks for a worker where that is due.
 top_up() {

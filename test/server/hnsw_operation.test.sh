@@ -11,7 +11,7 @@ hnsw_prepare
 
 # ---- VACUUM with parallel workers ----
 
-layout coded
+layout rounded
 hnsw_table 400 "pending_limit = 100000"
 sql "CREATE INDEX items_w ON items USING hnsw (v vector_cosine_ops) WITH (layout = compact, exact = heap, pending_limit = 100000);
 	CREATE INDEX items_x ON items USING hnsw (v vector_l2_ops) WITH (quantization = scalar, pending_limit = 100000)"
@@ -76,7 +76,7 @@ minimal=(jit=off autovacuum=off wal_level=minimal max_wal_senders=0)
 for threshold in 0 1GB; do # synced when the transaction ends, or logged then
 	server_start minimal "${minimal[@]}" wal_skip_threshold=$threshold
 	hnsw_prepare
-	for name in coded lone apart; do
+	for name in rounded lone apart; do
 		layout $name
 		sql "DROP TABLE IF EXISTS items; SELECT define_layout('$column_type', '$operator', \$\$$value\$\$)" >/dev/null 2>&1
 		sql "BEGIN; CREATE TABLE items (id bigint PRIMARY KEY, seed bigint, v $column_type);

@@ -44,7 +44,7 @@ whole() {
 
 # ---- a scan stands between two records, VACUUM frees and inserts reuse them ----
 
-for name in coded apart; do
+for name in rounded apart; do
 	layout $name
 	points="visit visit:9 visit:60"
 	[ $name != apart ] || points="visit:3 value value:40"
@@ -86,7 +86,7 @@ done
 
 on_and_on="SET enable_seqscan = off; SET enable_sort = off; SET vecext.enable_filtered_scan = off; SET hnsw.ef_search = 60
 	; SET hnsw.iterative_scan = relaxed_order; SET hnsw.max_scan_tuples = 1000000"
-for name in coded apart; do
+for name in rounded apart; do
 	layout $name
 	for point in visit:50 visit:55 visit:60; do
 		hnsw_table 60 "pending_limit = 100000"
@@ -129,7 +129,7 @@ hnsw_clean "$stopped_name"
 
 # ---- a merge stands between two changes ----
 
-for name in coded lone apart; do
+for name in rounded lone apart; do
 	layout $name
 	for point in edge:9 placed:30 "placed above" "entry point" "page done" "page marked" "page dropped"; do
 		first=60
@@ -166,7 +166,7 @@ done
 
 # ---- VACUUM stands between its passes ----
 
-layout coded
+layout rounded
 for point in "rows removed" "records marked" repair repair:20 repaired connected "page freed" "page freed:9"; do
 	for end in resume crash; do
 		[[ "$end $point" != crash\ re* ]] || continue
@@ -205,8 +205,8 @@ insert_near() {
 	sql "INSERT INTO items (id, seed, v) SELECT 100000 + i, 7 + 20 * i, new_value(7 + 20 * i) FROM generate_series(1001, 1200) AS i"
 }
 
-layouts=coded
-! in_long_run "cancelled VACUUM in further layouts" || layouts+=" plain scalar"
+layouts=rounded
+! in_long_run "cancelled VACUUM in further layouts" || layouts+=" coded plain scalar"
 for name in $layouts; do
 	layout $name
 	for deleted in "id > 0" "seed % 20 = 7"; do
@@ -257,7 +257,7 @@ for name in coded lone apart compact rounded; do
 	is "$(sql "SELECT count(*) FROM hnsw_vacuum_progress()")" 0 "$stopped_name: then no VACUUM is shown"
 done
 
-layout coded
+layout rounded
 hnsw_table 200 "pending_limit = 0"
 sql "DELETE FROM items WHERE id % 3 > 0"
 stop_at repaired "VACUUM, pending_limit = 0" "VACUUM (INDEX_CLEANUP on) items"

@@ -13,7 +13,7 @@ settings=(fsync=off jit=off shared_buffers=32MB max_worker_processes=16 autovacu
 # which must log marks of dead rows, too.
 server_start primary "${settings[@]}" max_wal_senders=4 wal_consistency_checking=generic wal_log_hints=on
 hnsw_prepare
-layout coded
+layout rounded
 hnsw_table 500 "pending_limit = 50"
 # Queries are not cancelled for the sake of replay; replay waits for them instead.
 server_standby standby primary "${settings[@]}" max_standby_streaming_delay=-1 hot_standby_feedback=off
@@ -75,10 +75,10 @@ for name in $other_codes; do
 	burst "$name"
 done
 use primary
-layout coded
+layout rounded
 hnsw_table 300 "pending_limit = 0"
 wait_for_replay primary standby
-replay "coded, classical"
+replay "rounded, classical"
 
 use standby
 is "$(sqlstate "SELECT hnsw_merge('items_v')")" 55000 "a standby does not merge"

@@ -8,7 +8,7 @@ settings=(fsync=off jit=off autovacuum=off)
 server_start unlogged "${settings[@]}"
 hnsw_prepare
 
-for name in coded sparse; do
+for name in rounded sparse; do
 	layout $name
 	table_kind=UNLOGGED hnsw_table 200 "pending_limit = 100"
 	sql "INSERT INTO items (id, seed, v) SELECT seed, seed, new_value(seed) FROM generate_series(201, 300) AS seed"
@@ -34,7 +34,7 @@ for name in coded sparse; do
 	is "$(sql "SELECT count(*) FROM items")" 200 "$name: with its rows"
 done
 
-layout coded
+layout rounded
 is "$(psql -XAtq -v ON_ERROR_STOP=1 2>&1 <<'SQL'
 SET client_min_messages = warning;
 CREATE TEMP TABLE scratch (id int, v vector(128)) ON COMMIT DELETE ROWS;

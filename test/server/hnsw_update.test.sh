@@ -69,7 +69,7 @@ done
 
 # ---- merge worker ----
 
-layout coded
+layout rounded
 hnsw_table 0 "pending_limit = 50"
 sql "INSERT INTO items (id, seed, v) SELECT seed, seed, new_value(seed) FROM generate_series(1, 1000) AS seed"
 wait_until 300 prints t sql "SELECT pending_rows < 100 FROM hnsw_stats('items_v')"

@@ -5,12 +5,12 @@ SET client_min_messages = warning;
 
 -- A number in [0, 1) for each pair.
 CREATE OR REPLACE FUNCTION hash_unit(a bigint, b bigint) RETURNS float8 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS
-$$ SELECT (hashint8extended(a, b) & 16777215) / 16777216.0 $$;
+$$ SELECT (hashint8extended(a, b) & 16777215) / 16777216::float8 $$;
 
 -- Value number `seed`: one of 20 centres and noise.
 CREATE OR REPLACE FUNCTION make_vector(seed bigint, dims int) RETURNS vector LANGUAGE sql IMMUTABLE PARALLEL SAFE AS
-$$ SELECT array_agg((hashint8extended(j, seed % 20) & 16777215) / 16777216.0
-	+ 0.6 * ((hashint8extended(j, 1000 + seed) & 16777215) / 16777216.0 - 0.5))::real[]::vector
+$$ SELECT array_agg((hashint8extended(j, seed % 20) & 16777215) / 16777216::float8
+	+ 0.6 * ((hashint8extended(j, 1000 + seed) & 16777215) / 16777216::float8 - 0.5))::real[]::vector
 	FROM generate_series(1, dims) AS j $$;
 
 CREATE OR REPLACE FUNCTION make_bits(seed bigint, length int) RETURNS bit LANGUAGE sql IMMUTABLE PARALLEL SAFE AS

@@ -4,7 +4,8 @@
 #
 # Each line: a name, the column's type, the operator class, its operator, and an
 # SQL expression that makes the value number `seed`. Values lie in a few clusters,
-# so that an approximate search has something to find.
+# so that an approximate search has something to find. `rounded` is the default format,
+# and the layout for cases that need no particular one.
 hnsw_dir=$repo/test/server/hnsw
 
 hnsw_layouts="
