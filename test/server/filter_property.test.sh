@@ -68,10 +68,12 @@ sql "CREATE FUNCTION found(query text) RETURNS int[] LANGUAGE plpgsql AS \$\$
 	END \$\$" >/dev/null
 
 # check WHAT SETTINGS EXPRESSION: of all filters, EXPRESSION gives the ids expected.
+# Half of the filters run without storage shortcuts, and the other half in the next check.
 check() {
-	local wrong
-	wrong=$(sql "$2; SELECT n, filter, written_in(condition, parameters), 'found', got, 'expected', ids
-		FROM filters, LATERAL (SELECT $3 AS got) AS g WHERE got IS DISTINCT FROM ids LIMIT 2" 2>&1)
+	local wrong search
+	search="SELECT n, filter, written_in(condition, parameters), 'found', got, 'expected', ids
+		FROM filters, LATERAL (SELECT $3 AS got) AS g WHERE got IS DISTINCT FROM ids AND (n + $tap_cases) % 2"
+	wrong=$(sql -c "$2; $search = 0 LIMIT 2" "SET vecext.storage_shortcuts = off; $search = 1 LIMIT 2" 2>&1)
 	is "$wrong" "" "$1 (seed $seed)"
 }
 
@@ -96,7 +98,10 @@ query="jsonb_build_array(filter, field_schema)"
 for state in "before VACUUM" "after VACUUM"; do
 	check "payload_sample() of all matches, $state" "" \
 		"ARRAY(SELECT id FROM indexed WHERE ctid = ANY ((SELECT payload_sample('indexed', $query, 1000))::tid[]) ORDER BY id)"
-	no_rows "SELECT filter FROM filters WHERE payload_count('indexed', $query) <> cardinality(ids)" "payload_count(), $state"
+	for shortcuts in on off; do
+		no_rows "SET vecext.storage_shortcuts = $shortcuts;
+			SELECT filter FROM filters WHERE payload_count('indexed', $query) <> cardinality(ids)" "payload_count(), $state, shortcuts $shortcuts"
+	done
 	no_rows "SELECT path, filter FROM filters, (VALUES ('city', 'keyword'), ('n', 'integer'), ('on', 'bool'), ('ref', 'uuid')) AS f (key, type),
 			unnest(ARRAY[key, 'offers[].' || key]) AS path
 		WHERE payload_count_values('indexed', $query, 999, path, type) <> (SELECT payload_facet(payload, path, type, 999) FROM plain WHERE id = ANY (ids))" \

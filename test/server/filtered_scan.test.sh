@@ -3,6 +3,7 @@
 # random tables, filters and queries: it returns as many rows as there are, only
 # rows that pass, in order, and nearly always the nearest; whatever its strategy.
 # Half of the cases have the default format, on pages, a lean copy or a full copy.
+# Independently, half of them run without storage shortcuts.
 . "$(dirname "$0")/../harness/tap.sh"
 
 server_start filtered fsync=off autovacuum=off jit=off
@@ -143,6 +144,7 @@ DECLARE
 	t tables;
 BEGIN
 	FOR i IN 1..cases LOOP
+		PERFORM set_config('vecext.storage_shortcuts', (random() < 0.5)::text, true);
 		SELECT tables.* INTO t FROM tables, generate_series(1, share) ORDER BY random() LIMIT 1;
 		INSERT INTO cases SELECT t.name, c.* FROM compare(t.name, CASE WHEN random() < 0.25 THEN random_join() END,
 			random_filter(), random_vector(t.dims, random(), i), (ARRAY[1, 10, 10, 100])[1 + i % 4], random() < 0.2) c;

@@ -66,9 +66,10 @@ class Database:
 
     @contextmanager
     def trial(self, schema: str) -> Iterator[None]:
-        """A transaction that is undone."""
+        """A transaction that is undone. The right rows are read without storage shortcuts."""
         with self.connection.transaction(force_rollback=True):
-            self.run([f"DEALLOCATE ALL; SET LOCAL search_path = {schema}, public; SET LOCAL {TIMEOUT}"])
+            settings = [f"search_path = {schema}, public", TIMEOUT, f"vecext.storage_shortcuts = {schema == 'indexed'}"]
+            self.run(["; SET LOCAL ".join(["DEALLOCATE ALL", *settings])])
             yield
 
     def rows(self, schema: str, steps: list[str]) -> tuple[list[Row], bool]:

@@ -162,5 +162,6 @@ def random_tables(choices: Choices) -> Tables:
 def random_settings(choices: Choices) -> list[str]:
     """enable_seqscan and enable_sort stay on: a user who switches them off has chosen the index."""
     chosen = {name: choices.pick(name, ["", *values], plain=0.6) for name, values in SETTINGS.items()}
+    chosen["vecext.storage_shortcuts"] = choices.pick("shortcuts", ["", "off"])
     parallel = choices.pick("parallel", [[], PARALLEL], plain=0.9)
     return [f"{name} = {value}" for name, value in chosen.items() if value] + parallel

@@ -21,12 +21,14 @@ ROUND = [(RandomSteps, ""), (RandomSparseSteps, ""), (RandomMultiSteps, ""), *((
 class Case:
     steps: list[Step]
     graph: str  # one of GRAPHS, or empty for exact searches
+    has_shortcuts: bool  # vecext.storage_shortcuts
 
 
 def random_case(seed: int, number: int) -> Case:
     round_number, place = divmod(number, len(ROUND))
-    kind, graph = random.Random(f"{seed}/{round_number}").sample(ROUND, len(ROUND))[place]
-    return Case(kind(f"{seed}/{number}").case(), graph)
+    chosen = random.Random(f"{seed}/{round_number}").sample(range(len(ROUND)), len(ROUND))[place]
+    kind, graph = ROUND[chosen]
+    return Case(kind(f"{seed}/{number}").case(), graph, has_shortcuts=(chosen + round_number) % 2 == 1)
 
 
 def random_steps(seed: object, number: int) -> list[Step]:

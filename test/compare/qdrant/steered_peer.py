@@ -33,6 +33,7 @@ class SteeredPeer:
             "hnsw.debug_lean_copy": case.graph == LEAN_COPY,
             "hnsw.use_copy": case.graph != PAGES,
             "vecext.filter_strategy": "lazy" if case.graph else "auto",
+            "vecext.storage_shortcuts": case.has_shortcuts,
         }
         database.execute("LOAD 'vecext'")
         for name, value in settings.items():
