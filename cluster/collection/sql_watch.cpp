@@ -3,10 +3,6 @@
  */
 #include "collection/sql_watch.h"
 
-#include <spdlog/spdlog.h>
-
-#include <condition_variable>
-
 #include "collection/attached/schema.h"
 #include "collection/table_of_content.h"
 #include "postgres/fail_fast.h"
@@ -34,27 +30,17 @@ SqlWatch::SqlWatch(TableOfContent &toc, const std::string &node_id)
 		connection.configure({{"application_name", "vecextd watch"}});
 		require_ownership(connection, node_id);
 	});
-	thread_ = std::jthread([this](const std::stop_token &stop) { run(stop); });
+	task_.start({"sql watch", std::chrono::seconds(1)}, [this] { step(); });
 }
 
-void SqlWatch::run(const std::stop_token &stop)
+void SqlWatch::step()
 {
 	const postgres::FailFast fail_fast;
-	std::mutex mutex;
-	std::unique_lock lock(mutex);
-	std::condition_variable_any stopped;
-	std::string last_failure;
-	while (!stopped.wait_for(lock, stop, std::chrono::seconds(1), [&] { return stop.stop_requested(); })) {
-		try {
-			follow_attachments();
-			fold_writes();
-			last_failure.clear();
-		} catch (const postgres::ConnectionLost &) {
-			/* Requests and probes report that. */
-		} catch (const std::exception &error) {
-			if (std::exchange(last_failure, error.what()) != error.what() && !stop.stop_requested())
-				spdlog::warn("cannot follow attached tables and SQL writes: {}", last_failure);
-		}
+	try {
+		follow_attachments();
+		fold_writes();
+	} catch (const postgres::ConnectionLost &) {
+		/* Requests and probes report that. */
 	}
 }
 

@@ -6,8 +6,7 @@
  */
 #pragma once
 
-#include <thread>
-
+#include "base/scheduling/periodic_task.h"
 #include "postgres/pool.h"
 
 namespace vecext::collection {
@@ -20,14 +19,14 @@ public:
 	~SqlWatch() { pool_.end_calls(); }
 
 private:
-	void run(const std::stop_token &stop);
+	void step();
 	postgres::Result ask(const char *sql);
 	void follow_attachments();
 	void fold_writes();
 
 	TableOfContent &toc_;
 	postgres::Pool pool_; /* its own, so that it neither waits for requests nor counts as one */
-	std::jthread thread_;
+	scheduling::PeriodicTask task_;
 };
 
 } /* namespace vecext::collection */

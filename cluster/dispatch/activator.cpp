@@ -40,9 +40,9 @@ std::optional<std::set<model::PeerId>> initializing_peers(const model::ClusterSt
 
 } /* namespace */
 
-Activator::Activator(consensus::Store &store, peer::Network &network)
-	: store_(store), network_(network), thread_([this](const std::stop_token &stop) { work(stop); })
+Activator::Activator(consensus::Store &store, peer::Network &network) : store_(store), network_(network)
 {
+	task_.start({"activator", kReportRetry, logging::Failures::kExpected}, [this] { step(); });
 	network.serve(kActivateMethod, peer::Pool::kQuick, [this](std::string_view bytes, const peer::Caller &caller) {
 		const auto report = peer::parse<progress::Activation>(bytes);
 		add({caller.peer, report.name(), report.collection(), report.last_stamp()});
@@ -54,36 +54,27 @@ void Activator::add(const collection::ActivateReplicas &change)
 {
 	const std::lock_guard lock(mutex_);
 	arrivals_.push_back(change);
-	arrived_.notify_one();
+	task_.wake();
 }
 
-void Activator::work(const std::stop_token &stop)
+void Activator::step()
 {
-	std::map<uint64_t, Reports> open; /* by the collection's number */
-	const auto has_news = [this] { return !arrivals_.empty(); };
-	for (auto pause = kReportPoll; !stop.stop_requested();) {
-		std::unique_lock lock(mutex_);
-		if (open.empty())
-			arrived_.wait(lock, stop, has_news);
-		else
-			arrived_.wait_for(lock, stop, pause, has_news);
-		for (const collection::ActivateReplicas &change : std::exchange(arrivals_, {})) {
-			Reports &reports = open[change.number];
-			const auto earlier = reports.by_peer.find(change.peer);
-			if (reports.is_handed_over && earlier != reports.by_peer.end() &&
-				earlier->second.last_stamp < change.last_stamp)
-				reports = {}; /* the leader has not heard of the newer tables */
-			reports.by_peer[change.peer] = change;
-		}
-		lock.unlock();
-		try {
-			for (auto entry = open.begin(); entry != open.end() && !stop.stop_requested();)
-				entry = advance(&entry->second) ? open.erase(entry) : std::next(entry);
-			pause = kReportPoll;
-		} catch (const std::exception &error) {
-			spdlog::debug("new replicas are not active yet: {}", error.what());
-			pause = kReportRetry;
-		}
+	take_arrivals();
+	for (auto entry = open_.begin(); entry != open_.end() && !task_.stopping();)
+		entry = advance(&entry->second) ? open_.erase(entry) : std::next(entry);
+	task_.set_next_pause(open_.empty() ? scheduling::PeriodicTask::kUntilWoken : kReportPoll);
+}
+
+void Activator::take_arrivals()
+{
+	const std::lock_guard lock(mutex_);
+	for (const collection::ActivateReplicas &change : std::exchange(arrivals_, {})) {
+		Reports &reports = open_[change.number];
+		const auto earlier = reports.by_peer.find(change.peer);
+		if (reports.is_handed_over && earlier != reports.by_peer.end() &&
+			earlier->second.last_stamp < change.last_stamp)
+			reports = {}; /* the leader has not heard of the newer tables */
+		reports.by_peer[change.peer] = change;
 	}
 }
 

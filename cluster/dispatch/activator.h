@@ -8,9 +8,9 @@
  */
 #pragma once
 
-#include <condition_variable>
-#include <thread>
+#include <mutex>
 
+#include "base/scheduling/periodic_task.h"
 #include "collection/metadata/metadata_change.h"
 #include "consensus/store.h"
 
@@ -38,17 +38,18 @@ private:
 		bool is_handed_over = false;
 	};
 
-	void work(const std::stop_token &stop);
+	void step();
+	void take_arrivals();
 	bool advance(Reports *reports);
 	bool hand_over(model::PeerId leader, const collection::ActivateReplicas &change);
 
 	consensus::Store &store_;
 	peer::Network &network_;
+	std::map<uint64_t, Reports> open_; /* by the collection's number; only the thread uses it */
 
 	std::mutex mutex_;
-	std::condition_variable_any arrived_;
 	std::vector<collection::ActivateReplicas> arrivals_;
-	std::jthread thread_; /* last: it uses the other members */
+	scheduling::PeriodicTask task_;
 };
 
 } /* namespace vecext::dispatch */

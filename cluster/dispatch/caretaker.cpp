@@ -6,13 +6,11 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <condition_variable>
 #include <utility>
 
 #include "collection/metadata/rebalance.h"
 #include "collection/table_of_content.h"
 #include "consensus/peer_changes.h"
-#include "logging/failures.h"
 #include "peer/network.h"
 #include "peer/messages.h"
 #include "postgres/disk_room.h"
@@ -107,17 +105,7 @@ Caretaker::Caretaker(collection::TableOfContent &toc, consensus::Store &store, p
 	network.serve(kSizesMethod, peer::Pool::kStorage,
 				  [this](std::string_view, const peer::Caller &) { return own_sizes(); });
 	if (toc.upkeep().balances || toc.upkeep().heal_after.count() > 0)
-		thread_ = std::jthread([this](const std::stop_token &stop) { work(stop); });
-}
-
-void Caretaker::work(const std::stop_token &stop)
-{
-	std::mutex mutex;
-	std::condition_variable_any stopped;
-	std::unique_lock lock(mutex);
-	logging::Chore chore("rebalance: an automatic step");
-	while (!stopped.wait_for(lock, stop, kUpkeepTick, [&] { return stop.stop_requested(); }))
-		chore.attempt([this] { step(); });
+		task_.start({"caretaker", kUpkeepTick}, [this] { step(); });
 }
 
 void Caretaker::step()

@@ -7,8 +7,7 @@
  */
 #pragma once
 
-#include <thread>
-
+#include "base/scheduling/periodic_task.h"
 #include "collection/metadata/upkeep.h"
 #include "consensus/store.h"
 
@@ -30,7 +29,6 @@ public:
 private:
 	using Clock = std::chrono::steady_clock;
 
-	void work(const std::stop_token &stop);
 	void step();
 	void note_end(const model::ClusterState &state);
 	collection::Survey survey_silence(const model::ClusterState &state) const;
@@ -52,7 +50,7 @@ private:
 	collection::Survey planned_for_;                   /* without sizes */
 	model::PlannedMove measured_move_;                 /* that was running when revise() last asked for sizes */
 	model::Revision planned_at_ = 0;                   /* the last change of a collection at that time */
-	std::jthread thread_;
+	scheduling::PeriodicTask task_;
 };
 
 } /* namespace vecext::dispatch */

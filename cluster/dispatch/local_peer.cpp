@@ -158,6 +158,7 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 		reconciler_.see(state);
 	});
 	serve(network);
+	rollback_guard_.start();
 	rollback_guard_.mark_now(kWaitForFirstMark);
 	reconciler_.await_all(revision_at_start_, Clock::now() + kWaitAtStart);
 }

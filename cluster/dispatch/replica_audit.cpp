@@ -37,17 +37,11 @@ model::Placement shards_to_compare(const collection::Collection &collection, con
 
 ReplicaAudit::ReplicaAudit(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<peer::Network> network,
 						   std::chrono::seconds period)
-	: toc_(std::move(toc)), network_(std::move(network)), period_(period)
+	: toc_(std::move(toc)), network_(std::move(network)), period_(period),
+	  next_audit_(Clock::now() + std::min(period, kFirstAudit))
 {
 	if (network_)
-		worker_ = std::jthread([this] { work(); });
-}
-
-ReplicaAudit::~ReplicaAudit()
-{
-	const std::lock_guard lock(mutex_);
-	stopping_ = true;
-	stop_wanted_.notify_all();
+		task_.start({"replica audit", kAuditTick}, [this] { step(); });
 }
 
 std::vector<model::ShardComparison> ReplicaAudit::compare(const std::string &name,
@@ -92,7 +86,7 @@ model::ShardComparison ReplicaAudit::compare_one(collection::Collection &collect
 			collection::gather_reports(*state, network_.get(), collection::ReplicaService(collection).inspector(),
 									   {{shard.first, replicas}}, std::move(request), until);
 		if (pace == Pace::kGentle)
-			rest(kRestPerWork * (Clock::now() - asked));
+			task_.sleep(kRestPerWork * (Clock::now() - asked));
 		return reports;
 	};
 	const Clock::time_point began = Clock::now();
@@ -122,18 +116,12 @@ void ReplicaAudit::remember(Shard shard, Finding finding, const model::ShardComp
 
 /* ---- in the background ---- */
 
-void ReplicaAudit::work()
+void ReplicaAudit::step()
 {
-	for (Clock::time_point next = Clock::now() + std::min(period_, kFirstAudit); rest(kAuditTick);) {
-		try {
-			review_findings();
-			if (period_.count() > 0 && Clock::now() >= next) {
-				next = Clock::now() + period_;
-				compare_led_shards();
-			}
-		} catch (const std::exception &error) {
-			spdlog::warn("the comparison of replicas has failed: {}", error.what());
-		}
+	review_findings();
+	if (period_.count() > 0 && Clock::now() >= next_audit_) {
+		next_audit_ = Clock::now() + period_;
+		compare_led_shards();
 	}
 }
 
@@ -142,9 +130,9 @@ void ReplicaAudit::compare_led_shards()
 	for (const std::string &name : toc_->names()) {
 		const auto collection = toc_->find(name);
 		for (const auto &shard : collection ? collection->state()->placement() : model::Placement()) {
-			if (stopping_ || shard.second.leader != toc_->peer_id() || shard.second.replicas.size() < 2)
+			if (task_.stopping() || shard.second.leader != toc_->peer_id() || shard.second.replicas.size() < 2)
 				continue;
-			compare_one(*collection, shard, 0, {Clock::time_point::max(), &stopping_}, Pace::kGentle);
+			compare_one(*collection, shard, 0, {Clock::time_point::max(), &task_.stopping()}, Pace::kGentle);
 			review_findings();
 		}
 	}
@@ -165,16 +153,10 @@ void ReplicaAudit::review_findings()
 		if (shard == shards.end() || shard->second.replicas.size() < 2) {
 			const std::lock_guard erasing(mutex_);
 			findings_.erase(entry.first);
-		} else if (!stopping_ && (shard->second != finding.placement || Clock::now() >= finding.look_again)) {
-			compare_one(*collection, *shard, 0, {Clock::time_point::max(), &stopping_}, Pace::kGentle);
+		} else if (!task_.stopping() && (shard->second != finding.placement || Clock::now() >= finding.look_again)) {
+			compare_one(*collection, *shard, 0, {Clock::time_point::max(), &task_.stopping()}, Pace::kGentle);
 		}
 	}
-}
-
-bool ReplicaAudit::rest(Clock::duration time)
-{
-	std::unique_lock lock(mutex_);
-	return !stop_wanted_.wait_for(lock, time, [this] { return stopping_.load(); });
 }
 
 } /* namespace vecext::dispatch */

@@ -6,11 +6,10 @@
  */
 #pragma once
 
-#include <condition_variable>
 #include <memory>
 #include <mutex>
-#include <thread>
 
+#include "base/scheduling/periodic_task.h"
 #include "model/query.h"
 #include "model/replica_comparison.h"
 #include "postgres/connection.h"
@@ -31,7 +30,6 @@ public:
 	/* `network` is null on a single node. With a `period` of 0, only requests find new differences. */
 	ReplicaAudit(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<peer::Network> network,
 				 std::chrono::seconds period);
-	~ReplicaAudit();
 
 	/* Throws kNotFound for an unknown collection or shard, and kTimeout. Other failures are in the result. */
 	std::vector<model::ShardComparison> compare(const std::string &name, const model::ComparisonRequest &request,
@@ -56,20 +54,18 @@ private:
 									   uint64_t limit, model::Deadline deadline, Pace pace);
 	void remember(Shard shard, Finding finding, const model::ShardComparison &result);
 
-	void work();
+	void step();
 	void compare_led_shards();
 	void review_findings();
-	bool rest(Clock::duration time); /* false once it stops */
 
 	const std::shared_ptr<collection::TableOfContent> toc_;
 	const std::shared_ptr<peer::Network> network_;
 	const std::chrono::seconds period_;
+	Clock::time_point next_audit_; /* only the thread uses it */
 
 	mutable std::mutex mutex_;
 	std::map<Shard, Finding> findings_;
-	std::condition_variable stop_wanted_;
-	std::atomic<bool> stopping_ = false;
-	std::jthread worker_;
+	scheduling::PeriodicTask task_;
 };
 
 } /* namespace vecext::dispatch */

@@ -44,9 +44,13 @@ void distrust_own_replicas(consensus::Store &store, model::PeerId self)
 
 RollbackGuard::RollbackGuard(collection::TableOfContent &toc, consensus::Store &store,
 							 replication::Replication &replication)
-	: toc_(toc), store_(store), replication_(replication), own_(toc.catalog().load_mark()),
-	  thread_([this](const std::stop_token &stop) { work(stop); })
+	: toc_(toc), store_(store), replication_(replication), own_(toc.catalog().load_mark())
 {
+}
+
+void RollbackGuard::start()
+{
+	task_.start({"rollback guard", kMarkRetryPause, logging::Failures::kExpected}, [this] { step(); });
 }
 
 void RollbackGuard::hear(uint64_t mark)
@@ -61,48 +65,18 @@ void RollbackGuard::hear(uint64_t mark)
 	replication_.suspend(true);
 }
 
-void RollbackGuard::mark_now(std::chrono::seconds patience)
+void RollbackGuard::step()
 {
-	std::unique_lock lock(mutex_);
-	const uint64_t request = ++requests_;
-	changed_.notify_all();
-	changed_.wait_for(lock, patience, [&] { return attempted_ >= request; });
-}
-
-void RollbackGuard::work(const std::stop_token &stop)
-{
-	std::unique_lock lock(mutex_);
-	const auto is_asked = [this] { return requests_ > attempted_; };
-	changed_.wait(lock, stop, is_asked);
-	while (!stop.stop_requested()) {
-		const uint64_t request = requests_;
-		lock.unlock();
-		const auto peers = static_cast<int>(store_.state()->peers.size());
-		const std::chrono::milliseconds pause = try_to_mark() ? kMarkInterval * peers : kMarkRetryPause;
-		lock.lock();
-		attempted_ = request;
-		changed_.notify_all();
-		changed_.wait_for(lock, stop, pause, is_asked);
-	}
-}
-
-bool RollbackGuard::try_to_mark()
-{
-	try {
-		const Operations operations = local_operations(toc_);
-		if (operations == marked_operations_ && !replication_.is_suspended())
-			return true;
+	const Operations operations = local_operations(toc_);
+	if (operations != marked_operations_ || replication_.is_suspended()) {
 		if (!store_.status().leader)
-			return false;
+			return;
 		const uint64_t mark = compare_with_cluster();
 		toc_.catalog().save_mark(mark);
 		store_.change([&](model::ClusterState *state) { state->peers.at(toc_.peer_id()).mark = mark; }, kMarkTimeout);
 		marked_operations_ = operations;
-		return true;
-	} catch (const std::exception &error) {
-		spdlog::debug("the mark of this peer's database is raised later: {}", error.what());
-		return false;
 	}
+	task_.set_next_pause(kMarkInterval * std::ssize(store_.state()->peers));
 }
 
 /* Returns the next mark. If it rose without a comparison, an older copy could catch up unnoticed. */

@@ -9,10 +9,9 @@
  */
 #pragma once
 
-#include <condition_variable>
 #include <mutex>
-#include <thread>
 
+#include "base/scheduling/periodic_task.h"
 #include "consensus/store.h"
 
 namespace vecext::collection {
@@ -33,19 +32,19 @@ public:
 	/* For each local shard, the numbers of its collection and of its last operation. */
 	using Operations = std::vector<std::pair<uint64_t, uint64_t>>;
 
-	/* The arguments outlive it. Nothing is marked before the first mark_now(). */
+	/* The arguments outlive it. Nothing is marked before start(). */
 	RollbackGuard(collection::TableOfContent &toc, consensus::Store &store, replication::Replication &replication);
+	void start();
 
 	/* The cluster knows this mark. If the database lacks it, the replicas are suspended until consensus has
 	 * distrusted them. Call it with each state before the replicas see that. Never waits. */
 	void hear(uint64_t mark);
 
 	/* Raises the mark if it is the first or if points have changed. Waits so long at most, and never fails. */
-	void mark_now(std::chrono::seconds patience);
+	void mark_now(std::chrono::seconds patience) { task_.wake_and_wait(patience); }
 
 private:
-	void work(const std::stop_token &stop);
-	bool try_to_mark();
+	void step();
 	uint64_t compare_with_cluster();
 
 	collection::TableOfContent &toc_;
@@ -54,10 +53,8 @@ private:
 	std::optional<Operations> marked_operations_; /* only the thread uses it */
 
 	std::mutex mutex_;
-	std::condition_variable_any changed_;
 	uint64_t own_, heard_ = 0;
-	uint64_t requests_ = 0, attempted_ = 0; /* of mark_now() */
-	std::jthread thread_;                   /* last: it uses the other members */
+	scheduling::PeriodicTask task_;
 };
 
 } /* namespace vecext::dispatch */

@@ -54,6 +54,8 @@ std::string current_failure()
 
 } /* namespace */
 
+Chore::Chore(std::string name, Failures failures) : name_(std::move(name)), failures_(failures) {}
+
 void Chore::attempt(const std::function<void()> &step) noexcept
 {
 	try {
@@ -61,8 +63,9 @@ void Chore::attempt(const std::function<void()> &step) noexcept
 		last_failure_.clear();
 	} catch (...) {
 		const std::string failure = current_failure();
+		const auto level = failures_ == Failures::kExpected ? spdlog::level::debug : spdlog::level::warn;
 		if (std::exchange(last_failure_, failure) != failure)
-			spdlog::warn("{} failed, and will be tried again: {}", name_, failure);
+			spdlog::log(level, "{} failed, and will be tried again: {}", name_, failure);
 	}
 }
 

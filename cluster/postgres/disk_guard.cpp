@@ -6,7 +6,6 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <condition_variable>
 #include <utility>
 
 #include "model/error.h"
@@ -20,6 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
+constexpr std::chrono::milliseconds kShortestDiskPause{5}, kLongestDiskPause{1000};
 constexpr uint64_t kPlentyBytes = uint64_t{8} << 30;
 constexpr uint64_t kFastestBytesPerMillisecond = 2 << 20;
 constexpr uint64_t kCopiesOfData = 3; /* the table, an index and the log */
@@ -52,12 +52,13 @@ void DiskGuard::watch(EmbeddedServer &server, std::string conninfo)
 {
 	server_ = &server;
 	conninfo_ = std::move(conninfo);
-	thread_ = std::jthread([this](const std::stop_token &stop) { work(stop); });
+	task_.start({"disk guard", kLongestDiskPause}, [this] { step(); });
+	task_.wake();
 }
 
 void DiskGuard::stop()
 {
-	thread_ = {};
+	task_.stop();
 	sending_ = {};
 	has_plenty_ = false;
 }
@@ -136,19 +137,14 @@ void DiskGuard::when_room_grows(std::function<void()> retry)
 /* ---- the thread ---- */
 
 /* It looks again before the fastest writer can have taken half of what is free. */
-void DiskGuard::work(const std::stop_token &stop)
+void DiskGuard::step()
 {
-	std::mutex mutex;
-	std::condition_variable_any stopped;
-	std::unique_lock lock(mutex);
-	while (!stop.stop_requested()) {
-		const DiskSpace disk = DiskSpace::at(storage_);
-		if (disk.total > 0)
-			looking_.attempt([&] { look(disk); });
-		const uint64_t free = disk.total > 0 ? disk.free : kPlentyBytes;
-		const std::chrono::milliseconds pause(free / 2 / kFastestBytesPerMillisecond);
-		stopped.wait_for(lock, stop, std::clamp(pause, 5ms, 1000ms), [] { return false; });
-	}
+	const DiskSpace disk = DiskSpace::at(storage_);
+	if (disk.total == 0)
+		return;
+	const std::chrono::milliseconds pause(disk.free / 2 / kFastestBytesPerMillisecond);
+	task_.set_next_pause(std::clamp(pause, kShortestDiskPause, kLongestDiskPause));
+	look(disk);
 }
 
 void DiskGuard::look(const DiskSpace &disk)

@@ -14,8 +14,8 @@
 #include <future>
 #include <map>
 #include <mutex>
-#include <thread>
 
+#include "base/scheduling/periodic_task.h"
 #include "logging/failures.h"
 #include "postgres/disk_reserve.h"
 #include "postgres/embedded_server.h"
@@ -52,7 +52,7 @@ private:
 	uint64_t room_of(const DiskSpace &disk) const;
 	uint64_t needed_room(const DiskSpace &disk, uint64_t bytes);
 
-	void work(const std::stop_token &stop);
+	void step();
 	void look(const DiskSpace &disk);
 	void cancel_growth(const DiskSpace &disk);
 	void draw_on_reserve(const DiskSpace &disk);
@@ -78,9 +78,9 @@ private:
 	uint64_t wal_when_empty_ = 0;
 	WalTrimming trimming_;
 	Time empty_since_ = Time::max(), next_tending_{}, next_checkpoint_{};
-	logging::Chore looking_{"watching the disk"}, refilling_{"reserving disk space"};
+	logging::Chore refilling_{"reserving disk space"};
 	std::future<void> sending_;
-	std::jthread thread_; /* last: it uses the others */
+	scheduling::PeriodicTask task_;
 };
 
 } /* namespace vecext::postgres */

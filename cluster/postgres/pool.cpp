@@ -7,7 +7,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <condition_variable>
 #include <cstdio>
 #include <thread>
 
@@ -124,14 +123,6 @@ void Pool::release_sessions()
 		forget(idle_.front().backend);
 		idle_.erase(idle_.begin());
 	}
-}
-
-void Pool::keep_releasing_sessions(const std::stop_token &stop)
-{
-	std::condition_variable_any stopped;
-	std::unique_lock lock(mutex_);
-	while (!stopped.wait_for(lock, stop, SessionWait::kOverdue, [&] { return stop.stop_requested(); }))
-		release_sessions();
 }
 
 void Pool::check_sessions(std::function<void(Connection &)> check)
@@ -365,8 +356,11 @@ Pool::Member Pool::connect(Deadline give_up)
 	member.connection = checked_connection(give_up, &ending_);
 	member.backend = member.connection->backend();
 	const std::lock_guard lock(mutex_);
-	if (member.connection->is_pooled() && !releaser_.joinable())
-		releaser_ = std::jthread([this](const std::stop_token &stop) { keep_releasing_sessions(stop); });
+	if (member.connection->is_pooled() && !releaser_.is_started())
+		releaser_.start({"idle sessions", SessionWait::kOverdue}, [this] {
+			const std::lock_guard releasing(mutex_);
+			release_sessions();
+		});
 	backends_.insert(member.backend);
 	if (niceness_ > 0)
 		to_lower_.push_back(member.backend);
@@ -418,7 +412,7 @@ void Pool::give_back(Taken taken)
 		(taken.spare ? spares_ : taken_)--;
 		if (!taken.spare && std::uncaught_exceptions() == 0)
 			last_progress_ = Clock::now();
-		const bool is_pooled = releaser_.joinable();
+		const bool is_pooled = releaser_.is_started();
 		last_used = is_pooled ? nullptr : member.connection.get();
 		if (member.connection && member.connection->has_lost_server())
 			close_idle(); /* each would make another call wait for the same server */

@@ -24,12 +24,12 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "model/database_figures.h"
 #include "model/error.h"
 #include "postgres/connection.h"
+#include "base/scheduling/periodic_task.h"
 #include "base/scheduling/permits.h"
 #include "base/scheduling/seats.h"
 #include "base/scheduling/waiting_line.h"
@@ -175,7 +175,6 @@ private:
 	void give_back(Taken taken);
 	void close_idle();
 	void release_sessions();
-	void keep_releasing_sessions(const std::stop_token &stop);
 	void pause_after_loss(const model::Error &error, Deadline give_up);
 	void refuse_at_end() const;
 
@@ -195,7 +194,7 @@ private:
 	std::atomic<bool> ending_{false};
 	std::vector<pid_t> to_lower_; /* backends that do not have niceness_ yet */
 	Extension extension_;
-	std::jthread releaser_; /* only behind a pooler; last, because it uses the others */
+	scheduling::PeriodicTask releaser_; /* only behind a pooler; last, because it uses the others */
 };
 
 } /* namespace vecext::postgres */

@@ -6,8 +6,6 @@
 #include <fstream>
 #include <string>
 
-#include "logging/failures.h"
-
 namespace vecext::postgres {
 
 namespace {
@@ -53,26 +51,12 @@ Precedence::Precedence(std::shared_ptr<Pool> pool, std::vector<int> cores, std::
 	  server_(std::move(server))
 {
 	if (cores.size() > 1)
-		thread_ = std::thread([this] { work(); });
+		task_.start({"precedence", kLook}, [this] { look(Clock::now()); });
 }
 
 Precedence::~Precedence()
 {
-	{
-		const std::lock_guard lock(mutex_);
-		ending_ = true;
-	}
-	ended_.notify_all();
-	if (thread_.joinable())
-		thread_.join();
-}
-
-void Precedence::work()
-{
-	logging::Chore looking("giving searches precedence");
-	std::unique_lock lock(mutex_);
-	while (!ended_.wait_for(lock, kLook, [this] { return ending_; }))
-		looking.attempt([this] { look(Clock::now()); });
+	task_.stop();
 	let_back();
 }
 

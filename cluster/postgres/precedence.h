@@ -11,14 +11,12 @@
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <set>
-#include <thread>
 #include <vector>
 
+#include "base/scheduling/periodic_task.h"
 #include "postgres/pool.h"
 
 namespace vecext::postgres {
@@ -48,7 +46,6 @@ public:
 	};
 
 private:
-	void work();
 	void look(std::chrono::steady_clock::time_point now);
 	void move_aside();
 	void let_back();
@@ -60,10 +57,7 @@ private:
 	uint64_t searches_ = 0, updates_ = 0; /* so many had begun when last looked */
 	std::chrono::steady_clock::time_point last_search_{}, last_update_{};
 	std::set<pid_t> moved_;
-	std::mutex mutex_;
-	std::condition_variable ended_;
-	bool ending_ = false;
-	std::thread thread_; /* last: it uses the others */
+	scheduling::PeriodicTask task_;
 };
 
 } /* namespace vecext::postgres */

@@ -72,9 +72,9 @@ void log_step(const CollectionMetadata &seen, const model::Migration &before,
 Controller::Controller(consensus::Store &store, peer::Network &network, model::TransferMethod method,
 					   std::function<bool()> is_saving)
 	: store_(store), network_(network), method_(method), is_saving_(std::move(is_saving)),
-	  state_(std::make_shared<const model::ClusterState>()),
-	  thread_([this](const std::stop_token &stop) { work(stop); })
+	  state_(std::make_shared<const model::ClusterState>())
 {
+	task_.start({"controller", kTendPeriod, logging::Failures::kExpected}, [this] { step(); });
 	network.serve(kSeenMethod, peer::Pool::kQuick, [this](std::string_view revision, const peer::Caller &) {
 		await_revision(std::stoull(std::string(revision)));
 		return std::string();
@@ -88,6 +88,7 @@ void Controller::see(const consensus::StatePtr &state)
 	const std::lock_guard lock(mutex_);
 	state_ = state;
 	changed_.notify_all();
+	task_.wake();
 }
 
 void Controller::await_revision(model::Revision revision)
@@ -97,46 +98,31 @@ void Controller::await_revision(model::Revision revision)
 		throw model::Error(model::ErrorKind::kUnavailable, "this peer lacks revision " + std::to_string(revision));
 }
 
-void Controller::work(const std::stop_token &stop)
+void Controller::step()
 {
 	std::unique_lock lock(mutex_);
-	while (!stop.stop_requested()) {
-		const consensus::StatePtr state = state_;
-		lock.unlock();
-		const bool is_busy = tend(*state);
-		lock.lock();
-		const auto has_news = [&] { return state_ != state; };
-		if (is_busy)
-			changed_.wait_for(lock, stop, kTendPeriod, has_news);
-		else
-			changed_.wait(lock, stop, has_news);
+	const consensus::StatePtr state = state_;
+	lock.unlock();
+	if (!has_duties(*state)) {
+		pauses_.clear();
+		task_.set_next_pause(scheduling::PeriodicTask::kUntilWoken);
+	} else if (store_.status().role == model::RaftRole::kLeader) {
+		tend(*state);
 	}
 }
 
-/* Returns whether there is work for some controller. */
-bool Controller::tend(const model::ClusterState &state)
+void Controller::tend(const model::ClusterState &state)
 {
-	if (!has_duties(state)) {
-		pauses_.clear();
-		return false;
-	}
-	if (store_.status().role != model::RaftRole::kLeader)
-		return true;
 	const model::PlannedMove *move = balancing_move(state);
-	try {
-		for (const auto &named : state.collections) {
-			if (const std::optional<model::Migration> &migration = named.second->sharding.migration)
-				tend_migration(*named.second, *migration);
-			else
-				pauses_.erase(named.second->number);
-			if (has_leaving(*named.second) && !(move && move->collection == named.first && waits_for_backup(state)))
-				drop_leaving(*named.second);
-		}
-		tend_rebalance(state);
-	} catch (const std::exception &error) {
-		spdlog::debug("a step of a transfer or migration will be repeated: {}", error.what());
+	for (const auto &named : state.collections) {
+		if (const std::optional<model::Migration> &migration = named.second->sharding.migration)
+			tend_migration(*named.second, *migration);
+		else
+			pauses_.erase(named.second->number);
+		if (has_leaving(*named.second) && !(move && move->collection == named.first && waits_for_backup(state)))
+			drop_leaving(*named.second);
 	}
-	return true;
+	tend_rebalance(state);
 }
 
 /* A replica stops serving reads when it learns that it is leaving. From then on, updates can do without it. */

@@ -8,8 +8,8 @@
 #pragma once
 
 #include <condition_variable>
-#include <thread>
 
+#include "base/scheduling/periodic_task.h"
 #include "consensus/store.h"
 
 namespace vecext::peer {
@@ -42,8 +42,8 @@ private:
 		unsigned failed = 0;
 	};
 
-	void work(const std::stop_token &stop);
-	bool tend(const model::ClusterState &state);
+	void step();
+	void tend(const model::ClusterState &state);
 	void drop_leaving(const model::CollectionMetadata &seen);
 	void tend_migration(const model::CollectionMetadata &seen, const model::Migration &migration);
 	bool replace_silent_leaders(const model::Migration &migration, model::CollectionMetadata *collection) const;
@@ -65,9 +65,9 @@ private:
 	std::optional<Clock::time_point> saved_at_; /* when a peer was last seen saving, unless none was since */
 
 	std::mutex mutex_;
-	std::condition_variable_any changed_;
+	std::condition_variable changed_;
 	consensus::StatePtr state_;
-	std::jthread thread_; /* last: it uses the other members */
+	scheduling::PeriodicTask task_;
 };
 
 } /* namespace vecext::resharding */

@@ -3,6 +3,7 @@
  */
 #include "base/scheduling/thread_pool.h"
 
+#include <sys/prctl.h>
 #include <sys/resource.h>
 
 #include <algorithm>
@@ -84,6 +85,7 @@ void ThreadPool::push_and_unlock(Work work, std::unique_lock<std::mutex> &lock)
 
 void ThreadPool::serve(Threads::iterator self)
 {
+	prctl(PR_SET_NAME, "vecextd"); /* it would inherit the name of a PeriodicTask that posts work */
 	if (options_.niceness != 0)
 		setpriority(PRIO_PROCESS, 0, options_.niceness); /* on Linux, of this thread alone */
 	const auto wakeup = std::make_shared<std::condition_variable>();

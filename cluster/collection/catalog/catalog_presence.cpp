@@ -5,9 +5,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include <condition_variable>
-#include <mutex>
-
 #include "collection/catalog/catalog.h"
 
 namespace vecext::collection {
@@ -23,9 +20,15 @@ constexpr char kRecentNote[] = "SELECT FROM qdrant_storage.settings WHERE CASE n
 } /* namespace */
 
 Presence::Presence(std::string conninfo, std::string node_id)
-	: conninfo_(std::move(conninfo)), node_id_(std::move(node_id)),
-	  thread_([this](const std::stop_token &stop) { work(stop); })
+	: conninfo_(std::move(conninfo)), node_id_(std::move(node_id))
 {
+	task_.start({"presence", kRenewalPeriod}, [this] { tell(true); });
+}
+
+Presence::~Presence()
+{
+	task_.stop();
+	tell(false);
 }
 
 void Presence::note(postgres::Connection &connection, model::Deadline deadline)
@@ -39,16 +42,6 @@ bool Presence::is_noted(postgres::Connection &connection)
 {
 	return connection.command("SELECT WHERE to_regclass('qdrant_storage.settings') IS NOT NULL").rows() > 0 &&
 		   connection.command(kRecentNote).rows() > 0;
-}
-
-void Presence::work(const std::stop_token &stop)
-{
-	std::mutex mutex;
-	std::condition_variable_any stopped;
-	std::unique_lock lock(mutex);
-	while (!stopped.wait_for(lock, stop, kRenewalPeriod, [&] { return stop.stop_requested(); }))
-		tell(true);
-	tell(false);
 }
 
 void Presence::tell(bool is_present)

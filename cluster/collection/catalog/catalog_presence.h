@@ -9,8 +9,8 @@
 
 #include <memory>
 #include <string>
-#include <thread>
 
+#include "base/scheduling/periodic_task.h"
 #include "postgres/connection.h"
 
 namespace vecext::collection {
@@ -19,6 +19,7 @@ class Presence {
 public:
 	/* Renews the note while this node owns the database, and removes it at the end. */
 	Presence(std::string conninfo, std::string node_id);
+	~Presence();
 
 	static void note(postgres::Connection &connection, model::Deadline deadline = model::kNoDeadline);
 
@@ -26,12 +27,11 @@ public:
 	static bool is_noted(postgres::Connection &connection);
 
 private:
-	void work(const std::stop_token &stop);
 	void tell(bool is_present);
 
 	const std::string conninfo_, node_id_;
 	std::unique_ptr<postgres::Connection> connection_; /* of its own, since the pool may be busy */
-	std::jthread thread_;                              /* last: it uses the others */
+	scheduling::PeriodicTask task_;
 };
 
 } /* namespace vecext::collection */

@@ -63,32 +63,27 @@ Schedule::Schedule(const Context &context, Actions actions)
 				status.set_has_failed(has_failed_);
 				return status.SerializeAsString();
 			});
-	thread_ = std::jthread([this](const std::stop_token &stop) { run(stop); });
+	task_.start({"backup schedule", kClockGlance}, [this] { step(); });
 }
 
-void Schedule::run(const std::stop_token &stop)
+void Schedule::step()
 {
 	const config::BackupSettings &settings = context_.settings.backups;
-	std::mutex mutex;
-	std::unique_lock lock(mutex);
-	std::condition_variable_any idle;
-	std::chrono::seconds pause = kClockGlance;
-	while (!idle.wait_for(lock, stop, std::min(pause, settings.interval), [&] { return stop.stop_requested(); })) {
-		const std::time_t now = std::time(nullptr);
-		const std::time_t period = now - (now - settings.offset.count()) % settings.interval.count();
-		has_failed_ = false;
-		try {
-			if (saved_period_ != period && complete(period))
-				saved_period_ = period;
-			pause = saved_period_ == period ? kClockGlance : kPauseForPeer;
-		} catch (const std::exception &error) {
-			spdlog::error("the scheduled backup failed: {}", error.what());
-			has_failed_ = true;
-			actions_.note_failure();
-			pause = kPauseAfterFailure;
-		}
-		is_running_ = false;
+	const std::time_t now = std::time(nullptr);
+	const std::time_t period = now - (now - settings.offset.count()) % settings.interval.count();
+	has_failed_ = false;
+	try {
+		if (saved_period_ != period && complete(period))
+			saved_period_ = period;
+		if (saved_period_ != period)
+			task_.set_next_pause(std::min(kPauseForPeer, settings.interval));
+	} catch (const std::exception &error) {
+		spdlog::error("the scheduled backup failed: {}", error.what());
+		has_failed_ = true;
+		actions_.note_failure();
+		task_.set_next_pause(std::min(kPauseAfterFailure, settings.interval));
 	}
+	is_running_ = false;
 }
 
 bool Schedule::complete(std::time_t period)

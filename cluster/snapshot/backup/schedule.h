@@ -6,8 +6,7 @@
  */
 #pragma once
 
-#include <thread>
-
+#include "base/scheduling/periodic_task.h"
 #include "snapshot/backup/own_backups.h"
 #include "snapshot/context.h"
 #include "snapshot/store/store.h"
@@ -29,7 +28,7 @@ public:
 private:
 	enum class Turn : uint8_t { kOurs, kTheirs, kOver };
 
-	void run(const std::stop_token &stop);
+	void step();
 	bool complete(std::time_t period); /* false while the period has no backup */
 	Turn turn_in(std::time_t period) const;
 	std::vector<std::string> stored_names() const; /* the oldest first */
@@ -41,7 +40,7 @@ private:
 	OwnBackups own_;
 	std::atomic<std::time_t> saved_period_ = 0;
 	std::atomic<bool> is_running_ = false, has_failed_ = false;
-	std::jthread thread_;
+	scheduling::PeriodicTask task_;
 };
 
 } /* namespace vecext::snapshot::backup */

@@ -84,7 +84,7 @@ Service::Service(const Context &context) : context_(context)
 			kMethodNames[i], peer::Pool::kQuick, [this, i](std::string_view bytes, const peer::Caller &caller) {
 				return encode_reply(answer(static_cast<Method>(i), peer::parse<pb::Request>(bytes), caller.peer));
 			});
-	watch_ = std::jthread([this](const std::stop_token &stop) { end_abandoned_parts(stop); });
+	watch_.start({"backup watch", kWatchPeriod}, [this] { end_abandoned_parts(); });
 }
 
 pb::Reply Service::call(model::PeerId peer, Method method, const pb::Request &request, model::Deadline deadline)
@@ -203,18 +203,14 @@ bool Service::is_abandoned(const std::string &job, model::PeerId coordinator)
 }
 
 /* Such a part would hold back VACUUM and index builds for ever. */
-void Service::end_abandoned_parts(const std::stop_token &stop)
+void Service::end_abandoned_parts()
 {
-	std::condition_variable_any idle;
-	while (!stop.stop_requested()) {
-		std::unique_lock lock(mutex_);
-		idle.wait_for(lock, stop, kWatchPeriod, [] { return false; });
-		const auto parts = parts_;
-		lock.unlock();
-		for (const auto &[job, part] : parts)
-			if (is_abandoned(job, part->coordinator()))
-				end(job);
-	}
+	std::unique_lock lock(mutex_);
+	const auto parts = parts_;
+	lock.unlock();
+	for (const auto &[job, part] : parts)
+		if (is_abandoned(job, part->coordinator()))
+			end(job);
 }
 
 } /* namespace vecext::snapshot::backup */

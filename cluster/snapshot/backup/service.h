@@ -4,6 +4,7 @@
  */
 #pragma once
 
+#include "base/scheduling/periodic_task.h"
 #include "snapshot/backup/part.h"
 #include "snapshot/task_queue.h"
 
@@ -32,14 +33,14 @@ private:
 	std::shared_ptr<Part> part_of(const std::string &job);
 	void end(const std::string &job);
 	bool is_abandoned(const std::string &job, model::PeerId coordinator);
-	void end_abandoned_parts(const std::stop_token &stop);
+	void end_abandoned_parts();
 
 	const Context &context_;
 	std::mutex mutex_;
 	std::map<std::string, files::BytesPtr> offers_;
 	std::map<std::string, std::shared_ptr<Part>> parts_;
 	TaskQueue tasks_; /* not the queue of the coordinators, which wait for these */
-	std::jthread watch_;
+	scheduling::PeriodicTask watch_;
 };
 
 } /* namespace vecext::snapshot::backup */

@@ -10,6 +10,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "base/scheduling/periodic_task.h"
 #include "logging/log.h"
 
 namespace vecext::logging {
@@ -38,6 +39,21 @@ void fail_in_chore()
 	chore.attempt([] { throw 7; });
 }
 
+void fail_in_tasks()
+{
+	constexpr std::chrono::minutes patience{1};
+	scheduling::PeriodicTask expected, unexpected, stopped;
+	expected.start({"voting", patience, Failures::kExpected}, fail_with_reason);
+	unexpected.start({"sweeping", patience}, fail_with_reason);
+	stopped.start({"resting", {}}, [&] {
+		stopped.sleep(patience);
+		fail_with_reason();
+	});
+	expected.wake_and_wait(patience);
+	unexpected.wake_and_wait(patience);
+	unexpected.wake_and_wait(patience);
+}
+
 TEST(ThreadFailures, AnEscapedExceptionIsLoggedBeforeTheEnd)
 {
 	GTEST_FLAG_SET(death_test_style, "threadsafe");
@@ -50,6 +66,13 @@ TEST(ThreadFailures, AChoreLogsFailuresAndGoesOn)
 	GTEST_FLAG_SET(death_test_style, "threadsafe");
 	EXPECT_EXIT(run_in_logged_thread(fail_in_chore), testing::ExitedWithCode(0),
 				"again: the reason[^\n]*\n[^\n]*sweeping failed[^\n]*of type int");
+}
+
+TEST(ThreadFailures, ATaskWarnsOnceAndOnlyOfUnexpectedFailures)
+{
+	GTEST_FLAG_SET(death_test_style, "threadsafe");
+	EXPECT_EXIT(run_in_logged_thread(fail_in_tasks), testing::ExitedWithCode(0),
+				"^[^`]*task `sweeping` failed[^`]*the reason[^`]*$");
 }
 
 } /* namespace */
