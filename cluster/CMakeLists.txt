@@ -102,7 +102,8 @@ add_layer(snapshot snapshot collection http_client files config logging PkgConfi
 add_layer(replication replication shard replica peer model logging)
 add_layer(resharding resharding collection peer model logging)
 add_layer(inference inference http_client config tracing model simdjson::simdjson)
-add_layer(dispatch dispatch inference resharding replication consensus peer collection model logging)
+add_layer(maintenance maintenance replication consensus collection peer model logging)
+add_layer(dispatch dispatch maintenance inference resharding replication consensus peer collection model logging)
 add_layer(config config tracing model yaml-cpp)
 add_layer(logging logging config spdlog::spdlog)
 add_layer(telemetry telemetry tracing http_client logging ZLIB::ZLIB PkgConfig::PROMETHEUS)
@@ -129,7 +130,7 @@ add_layer(api_grpc api/grpc api_common http $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_me
 target_compile_options(api_grpc PRIVATE -Wno-deprecated-declarations)
 
 compile_cheaply(-O0 config)
-compile_cheaply(-O1 consensus resharding process replica replication http_client inference)
+compile_cheaply(-O1 consensus maintenance resharding process replica replication http_client inference)
 
 file(GLOB main_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 add_executable(vecextd)

@@ -38,7 +38,7 @@
 #include "consensus/etcd_store.h"
 #include "config/version.h"
 #include "dispatch/cluster.h"
-#include "dispatch/replica_audit.h"
+#include "maintenance/replica_audit.h"
 #include "inference/embedder.h"
 #include "model/random_uuid.h"
 #include "peer/network.h"
@@ -572,7 +572,7 @@ void Node::open_collections(const std::string &conninfo)
 
 void Node::start_http()
 {
-	const auto audit = std::make_shared<dispatch::ReplicaAudit>(
+	const auto audit = std::make_shared<maintenance::ReplicaAudit>(
 		toc_, network_, settings_.storage.recovery_mode ? std::chrono::seconds(0) : settings_.cluster.compare_replicas);
 	const auto service = std::make_shared<const api::rest::Service>(
 		api::rest::Service{settings_, dispatcher_, requests_, model::random_uuid(), cores(settings_),

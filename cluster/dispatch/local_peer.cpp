@@ -66,7 +66,7 @@ void distrust_tables(consensus::Store &store, model::PeerId self)
 	spdlog::warn("PostgreSQL has failed over or was restored, and may lack commits; this peer's replicas are compared "
 				 "with the others before they serve again");
 	try {
-		distrust_own_replicas(store, self);
+		maintenance::distrust_own_replicas(store, self);
 	} catch (const model::Error &error) {
 		throw model::Error(model::ErrorKind::kUnavailable,
 						   fmt::format("PostgreSQL has failed over, and this peer needs a majority of the cluster "

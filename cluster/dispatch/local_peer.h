@@ -9,10 +9,10 @@
 #include "collection/reconciler.h"
 #include "collection/metadata/metadata_change.h"
 #include "consensus/store.h"
-#include "dispatch/activator.h"
-#include "dispatch/caretaker.h"
 #include "dispatch/name_lease.h"
-#include "dispatch/rollback_guard.h"
+#include "maintenance/activator.h"
+#include "maintenance/caretaker.h"
+#include "maintenance/rollback_guard.h"
 #include "resharding/shard_jobs.h"
 #include "resharding/controller.h"
 
@@ -74,7 +74,7 @@ public:
 	bool has_caught_up(); /* with the state and the updates that it missed before its start */
 	model::ClusterStatus status();
 	NameLease &names() { return names_; }
-	RollbackGuard &rollback_guard() { return rollback_guard_; }
+	maintenance::RollbackGuard &rollback_guard() { return rollback_guard_; }
 
 private:
 	void serve(peer::Network &network);
@@ -98,11 +98,11 @@ private:
 
 	resharding::ShardJobs jobs_;
 	resharding::Controller controller_;
-	Activator activator_;
+	maintenance::Activator activator_;
 	collection::Reconciler reconciler_; /* its threads use the members above */
-	RollbackGuard rollback_guard_;
+	maintenance::RollbackGuard rollback_guard_;
 	NameLease names_;
-	Caretaker caretaker_;
+	maintenance::Caretaker caretaker_;
 };
 
 } /* namespace vecext::dispatch */

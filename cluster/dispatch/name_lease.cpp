@@ -10,7 +10,7 @@
 #include <thread>
 
 #include "collection/table_of_content.h"
-#include "dispatch/rollback_guard.h"
+#include "maintenance/rollback_guard.h"
 #include "peer/messages.h"
 #include "peer/network.h"
 #include "progress.pb.h"
@@ -168,7 +168,7 @@ private:
 } /* namespace */
 
 NameLease::NameLease(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network,
-					 RollbackGuard &guard)
+					 maintenance::RollbackGuard &guard)
 	: toc_(toc), store_(store), network_(network), guard_(guard)
 {
 	network.serve(kNamesMethod, peer::Pool::kQuick,

@@ -21,6 +21,10 @@ class Collection;
 class TableOfContent;
 }
 
+namespace vecext::maintenance {
+class RollbackGuard;
+}
+
 namespace vecext::peer {
 class Network;
 }
@@ -31,15 +35,14 @@ namespace progress {
 class Names;
 }
 
-class RollbackGuard;
-
 class NameLease {
 public:
 	using Clock = std::chrono::steady_clock;
 	using Keys = std::optional<std::vector<model::ShardKey>>; /* that a request uses; unset for all */
 
 	/* The arguments outlive it. It answers other peers until the network stops. */
-	NameLease(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network, RollbackGuard &guard);
+	NameLease(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network,
+			  maintenance::RollbackGuard &guard);
 
 	/* The collection that the cluster means by the name. Throws kNotFound, kInternal if too few peers answer, or
 	 * kUnavailable if this peer's tables are behind. It waits for the network's silence_timeout at most. */
@@ -66,7 +69,7 @@ private:
 	collection::TableOfContent &toc_;
 	consensus::Store &store_;
 	peer::Network &network_;
-	RollbackGuard &guard_;
+	maintenance::RollbackGuard &guard_;
 
 	std::timed_mutex renewing_; /* held while peers are asked; no handler takes it */
 	std::mutex mutex_;

@@ -69,7 +69,7 @@ struct PeerMetadata {
 	bool joined = false;      /* its join is complete, so it may get shards */
 	bool leaving = false;     /* its removal has begun, so it gets no shards */
 	bool is_listener = false; /* storage.node_type; it gets new shards last */
-	uint64_t mark = 0;        /* its database has stored this one; see dispatch/rollback_guard.h */
+	uint64_t mark = 0;        /* its database has stored this one; see maintenance/rollback_guard.h */
 	std::string zone{};       /* cluster.zone; "" shares a zone with nobody */
 	bool is_drained = false;  /* by the last requested rebalance, so automatic ones give it nothing */
 	Seat seat = Seat::kVoter;

@@ -6,7 +6,7 @@
 #include "api/rest/handler.h"
 #include "api/rest/parameters.h"
 #include "api/rest/service_routes.h"
-#include "dispatch/replica_audit.h"
+#include "maintenance/replica_audit.h"
 
 namespace vecext::api::rest {
 

@@ -16,7 +16,7 @@
 #include "api/rest/database_metrics.h"
 #include "api/rest/service.h"
 #include "audit/log_files.h"
-#include "dispatch/replica_audit.h"
+#include "maintenance/replica_audit.h"
 #include "model/error.h"
 #include "telemetry/process.h"
 #include "telemetry/prometheus.h"
@@ -244,7 +244,7 @@ Families leader_families(const std::vector<CollectionFigures> &all)
 	return {shards, points};
 }
 
-Families audit_families(const std::vector<CollectionFigures> &all, const dispatch::ReplicaAudit &audit)
+Families audit_families(const std::vector<CollectionFigures> &all, const maintenance::ReplicaAudit &audit)
 {
 	return {by_id(gauges("collection_differing_points", "points in which this peer has found replicas to differ"), all,
 				  [&](const CollectionFigures &one) { return audit.differing_points(one.name); })};

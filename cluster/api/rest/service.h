@@ -15,7 +15,7 @@
 #include "snapshot/activity.h"
 #include "telemetry/request_statistics.h"
 
-namespace vecext::dispatch {
+namespace vecext::maintenance {
 class ReplicaAudit;
 }
 
@@ -34,7 +34,7 @@ struct Service {
 	std::function<snapshot::Activity()> snapshot_activity = [] { return snapshot::Activity(); };
 	std::function<model::DatabaseFigures()> database_figures = [] { return model::DatabaseFigures(); };
 	const telemetry::Traces *traces = nullptr; /* outlives the routes, which need it */
-	std::shared_ptr<dispatch::ReplicaAudit> audit{};
+	std::shared_ptr<maintenance::ReplicaAudit> audit{};
 	std::chrono::system_clock::time_point started = std::chrono::system_clock::now();
 };
 

@@ -101,7 +101,7 @@ public:
 	 * server is used until `on_change` has returned once. This call checks too, and throws what that throws. */
 	void watch_timeline(std::function<void()> on_change);
 	void save_peers(const model::ClusterState &state); /* and the state's revision */
-	uint64_t load_mark();                              /* of dispatch/rollback_guard.h; 0 at first */
+	uint64_t load_mark();                              /* of maintenance/rollback_guard.h; 0 at first */
 	void save_mark(uint64_t mark);
 
 	/* The node's quota; unset until one is saved. */

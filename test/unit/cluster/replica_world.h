@@ -524,7 +524,7 @@ private:
 		late.clear();
 	}
 
-	/* As dispatch::RollbackGuard does before the replica serves. */
+	/* As maintenance::RollbackGuard does before the replica serves. */
 	void distrust(PeerId id)
 	{
 		operate([&](model::CollectionMetadata *collection) {

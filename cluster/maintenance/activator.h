@@ -18,7 +18,7 @@ namespace vecext::peer {
 class Network;
 }
 
-namespace vecext::dispatch {
+namespace vecext::maintenance {
 
 class Activator {
 public:
@@ -52,4 +52,4 @@ private:
 	scheduling::PeriodicTask task_;
 };
 
-} /* namespace vecext::dispatch */
+} /* namespace vecext::maintenance */

@@ -19,7 +19,7 @@ namespace vecext::peer {
 class Network;
 }
 
-namespace vecext::dispatch {
+namespace vecext::maintenance {
 
 class Caretaker {
 public:
@@ -53,4 +53,4 @@ private:
 	scheduling::PeriodicTask task_;
 };
 
-} /* namespace vecext::dispatch */
+} /* namespace vecext::maintenance */

@@ -1,18 +1,18 @@
 /*
  * activator.cpp: see activator.h.
  */
-#include "dispatch/activator.h"
+#include "maintenance/activator.h"
 
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "maintenance.pb.h"
 #include "peer/messages.h"
 #include "peer/network.h"
-#include "progress.pb.h"
 
-namespace vecext::dispatch {
+namespace vecext::maintenance {
 
 namespace {
 
@@ -44,7 +44,7 @@ Activator::Activator(consensus::Store &store, peer::Network &network) : store_(s
 {
 	task_.start({"activator", kReportRetry, logging::Failures::kExpected}, [this] { step(); });
 	network.serve(kActivateMethod, peer::Pool::kQuick, [this](std::string_view bytes, const peer::Caller &caller) {
-		const auto report = peer::parse<progress::Activation>(bytes);
+		const auto report = peer::parse<pb::Activation>(bytes);
 		add({caller.peer, report.name(), report.collection(), report.last_stamp()});
 		return std::string();
 	});
@@ -113,7 +113,7 @@ bool Activator::advance(Reports *reports)
 /* Version 0.2.0 lacks the method. */
 bool Activator::hand_over(model::PeerId leader, const collection::ActivateReplicas &change)
 {
-	progress::Activation report;
+	pb::Activation report;
 	report.set_name(change.name);
 	report.set_collection(change.number);
 	report.set_last_stamp(change.last_stamp);
@@ -126,4 +126,4 @@ bool Activator::hand_over(model::PeerId leader, const collection::ActivateReplic
 	}
 }
 
-} /* namespace vecext::dispatch */
+} /* namespace vecext::maintenance */

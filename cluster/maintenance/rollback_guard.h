@@ -22,7 +22,7 @@ namespace vecext::replication {
 class Replication;
 }
 
-namespace vecext::dispatch {
+namespace vecext::maintenance {
 
 /* Commits consensus::distrust_replicas(). Throws model::Error without a majority. */
 void distrust_own_replicas(consensus::Store &store, model::PeerId self);
@@ -57,4 +57,4 @@ private:
 	scheduling::PeriodicTask task_;
 };
 
-} /* namespace vecext::dispatch */
+} /* namespace vecext::maintenance */

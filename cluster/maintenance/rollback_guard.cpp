@@ -1,7 +1,7 @@
 /*
  * rollback_guard.cpp: see rollback_guard.h.
  */
-#include "dispatch/rollback_guard.h"
+#include "maintenance/rollback_guard.h"
 
 #include <spdlog/spdlog.h>
 
@@ -10,7 +10,7 @@
 #include "replication/replication.h"
 #include "shard/local_shard.h"
 
-namespace vecext::dispatch {
+namespace vecext::maintenance {
 
 namespace {
 
@@ -91,4 +91,4 @@ uint64_t RollbackGuard::compare_with_cluster()
 	return own_;
 }
 
-} /* namespace vecext::dispatch */
+} /* namespace vecext::maintenance */

@@ -23,7 +23,7 @@ namespace vecext::peer {
 class Network;
 }
 
-namespace vecext::dispatch {
+namespace vecext::maintenance {
 
 class ReplicaAudit {
 public:
@@ -68,4 +68,4 @@ private:
 	scheduling::PeriodicTask task_;
 };
 
-} /* namespace vecext::dispatch */
+} /* namespace vecext::maintenance */

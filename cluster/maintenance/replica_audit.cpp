@@ -1,7 +1,7 @@
 /*
  * replica_audit.cpp: see replica_audit.h.
  */
-#include "dispatch/replica_audit.h"
+#include "maintenance/replica_audit.h"
 
 #include <spdlog/spdlog.h>
 
@@ -12,7 +12,7 @@
 #include "collection/shard_comparison.h"
 #include "collection/table_of_content.h"
 
-namespace vecext::dispatch {
+namespace vecext::maintenance {
 
 namespace {
 
@@ -159,4 +159,4 @@ void ReplicaAudit::review_findings()
 	}
 }
 
-} /* namespace vecext::dispatch */
+} /* namespace vecext::maintenance */

@@ -1,7 +1,7 @@
 /*
  * caretaker.cpp: see caretaker.h.
  */
-#include "dispatch/caretaker.h"
+#include "maintenance/caretaker.h"
 
 #include <spdlog/spdlog.h>
 
@@ -11,13 +11,13 @@
 #include "collection/metadata/rebalance.h"
 #include "collection/table_of_content.h"
 #include "consensus/peer_changes.h"
+#include "maintenance.pb.h"
 #include "peer/network.h"
 #include "peer/messages.h"
 #include "postgres/disk_room.h"
 #include "postgres/wal_files.h"
-#include "progress.pb.h"
 
-namespace vecext::dispatch {
+namespace vecext::maintenance {
 
 using model::RebalanceCause;
 using model::RebalanceStatus;
@@ -58,7 +58,7 @@ const model::PlannedMove *due_move(const model::ClusterState &state)
 }
 
 /* Of the active replicas the smallest counts, since a copy has no dead rows. */
-void take_sizes(const model::ClusterState &state, model::PeerId peer, const progress::Sizes &answer,
+void take_sizes(const model::ClusterState &state, model::PeerId peer, const pb::Sizes &answer,
 				collection::Survey *survey)
 {
 	if (answer.has_disk())
@@ -69,7 +69,7 @@ void take_sizes(const model::ClusterState &state, model::PeerId peer, const prog
 	std::map<uint64_t, const model::Placement *> placements;
 	for (const auto &named : state.collections)
 		placements[named.second->number] = &named.second->shards;
-	for (const progress::Sizes::Shard &told : answer.shards()) {
+	for (const pb::Sizes::Shard &told : answer.shards()) {
 		const model::Placement *shards = placements[told.collection()];
 		if (!shards || !shards->contains(told.shard()))
 			continue;
@@ -85,12 +85,12 @@ void take_sizes(const model::ClusterState &state, model::PeerId peer, const prog
 	}
 }
 
-progress::Sizes::Room room_on(const postgres::DiskSpace &disk, const model::QuotaConfig &quota)
+pb::Sizes::Room room_on(const postgres::DiskSpace &disk, const model::QuotaConfig &quota)
 {
 	uint64_t kept_free = disk.headroom();
 	if (const std::optional<uint8_t> most = quota.max_disk_usage_percent; most && quota.enabled)
 		kept_free = std::max(kept_free, disk.total / 100 * (100 - *most));
-	progress::Sizes::Room room;
+	pb::Sizes::Room room;
 	room.set_bytes(disk.free - std::min(disk.free, kept_free));
 	room.set_log(std::min(disk.free / 2, postgres::kMostWalMegabytes << 20));
 	room.set_margin(disk.headroom());
@@ -223,7 +223,7 @@ bool Caretaker::add_sizes(const model::ClusterState &state, collection::Survey *
 	size_t answers = 0;
 	for (const auto &call : calls) {
 		try {
-			const auto answer = peer::parse<progress::Sizes>(call.second ? call.second->await() : own_sizes());
+			const auto answer = peer::parse<pb::Sizes>(call.second ? call.second->await() : own_sizes());
 			take_sizes(state, call.first, answer, survey);
 			if (answer.has_room())
 				survey->roomy.insert(call.first);
@@ -240,12 +240,12 @@ std::string Caretaker::own_sizes() const
 	const postgres::Parameters none(toc_.pool().types());
 	const postgres::Result rows = toc_.pool().execute(Clock::now() + kUpkeepTimeout, kSizesQuery, none);
 	const model::QuotaExceeded exceeded = toc_.quota()->exceeded();
-	progress::Sizes answer;
+	pb::Sizes answer;
 	answer.set_has_room(!exceeded.resident_memory && !exceeded.disk_usage);
 	if (const postgres::DiskSpace disk = postgres::guarded_disk(); disk.total > 0)
 		*answer.mutable_disk() = room_on(disk, toc_.quota()->config());
 	for (int row = 0; row < rows.rows(); row++) {
-		progress::Sizes::Shard *shard = answer.add_shards();
+		pb::Sizes::Shard *shard = answer.add_shards();
 		shard->set_collection(rows.integer(row, 0));
 		shard->set_shard(rows.integer(row, 1));
 		shard->set_points(rows.integer(row, 2));
@@ -273,4 +273,4 @@ void Caretaker::start(model::PlannedMoves moves, RebalanceCause cause)
 				 rebalance.moves->size());
 }
 
-} /* namespace vecext::dispatch */
+} /* namespace vecext::maintenance */
