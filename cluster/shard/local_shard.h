@@ -1,6 +1,6 @@
 /*
- * local_shard.h: a shard in this node's PostgreSQL: one table, and the SQL of every
- * operation on it.
+ * local_shard.h: a shard in this node's PostgreSQL: one table and its counters.
+ * The folder sql writes its statements.
  *
  * Reads run side by side. Updates run one after the other, each one statement and
  * so one transaction that also records the operation's number and the number of
@@ -29,14 +29,7 @@
 
 namespace vecext::shard {
 
-class PointColumns;
-struct FilterDifference;
-struct PayloadQuery;
-struct SearchSql;
-struct SplitFilter;
-
-/* The storage of points: their tables and the catalog's. */
-inline constexpr char kStorageSchema[] = "qdrant_storage";
+struct ReadTarget;
 
 struct ShardState {
 	uint64_t collection = 0; /* its number */
@@ -87,9 +80,6 @@ public:
 	void set_counters(uint64_t operation, uint64_t points);
 
 private:
-	/* A scan of so few takes a few milliseconds. */
-	static constexpr uint64_t kFewPoints = 10000;
-
 	/* How many points had a value in each indexed field when they were last counted. */
 	struct FieldCounts {
 		std::string sql;
@@ -98,60 +88,13 @@ private:
 		Time keep_until;
 	};
 
-	/* A call of a function of the extension that returns the addresses of rows. */
-	struct RowChoice {
-		const char *function;
-		SharedFilter filter;
-		uint64_t limit;
-		std::string arguments; /* those after the limit, each with its comma */
-	};
-
-	std::vector<model::Record> answer(const ShardSchema &schema, const Retrieval &read, model::Deadline deadline);
-	std::vector<model::Record> answer(const ShardSchema &schema, const ScrollPage &page, model::Deadline deadline);
-	std::vector<model::Record> answer(const ShardSchema &schema, const OrderedPage &page, model::Deadline deadline);
-	std::vector<model::Record> answer(const ShardSchema &schema, const Sample &sample, model::Deadline deadline);
-	std::vector<model::ScoredPoint> answer(const ShardSchema &schema, const VectorSearch &search,
-										   model::Deadline deadline);
-	std::vector<model::ScoredPoint> answer(const ShardSchema &schema, const TextSearch &search,
-										   model::Deadline deadline);
-	std::vector<PointFacts> answer(const ShardSchema &schema, const FactsRead &read, model::Deadline deadline);
-	std::vector<model::FacetHit> answer(const ShardSchema &schema, const FacetCount &facet, model::Deadline deadline);
-	uint64_t answer(const ShardSchema &schema, const PointCount &count, model::Deadline deadline);
-	ShardStatus answer(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
-	Rows answer(const ShardSchema &schema, const RowRead &read, model::Deadline deadline);
-	ChangedIds answer(const ShardSchema &schema, const ChangesRead &read, model::Deadline deadline);
+	ReadTarget target(const ShardSchema &schema) const; /* may ask PostgreSQL for the extension */
 	ShardStatus table_status(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
 	std::vector<uint64_t> points_with_values(const ShardSchema &schema, const std::vector<IndexedField> &fields,
 											 model::Deadline deadline);
-	void note_partial_indexes(const SharedFilter &filter, const ShardSchema &schema);
+	void note_partial_indexes(const model::Filter *filter, const ShardSchema &schema);
 	void note_scan(const VectorColumn &vector, const VectorSearch &search);
-	std::optional<std::vector<model::Record>> page_of(const ShardSchema &schema, const ScrollPage &page,
-													  const SplitFilter &filter, model::Deadline deadline);
-	std::optional<std::vector<model::Record>> page_of(const ShardSchema &schema, const OrderedPage &page,
-													  const SplitFilter &filter, model::Deadline deadline);
-	std::optional<std::vector<model::Record>> page_of(const ShardSchema &schema, const Sample &sample,
-													  const SplitFilter &filter, model::Deadline deadline);
-	template <class Page>
-	std::vector<model::Record> full_page(const ShardSchema &schema, const Page &page, model::Deadline deadline);
 	void record(const std::string &change, postgres::Parameters *parameters); /* with writing_ held */
-	uint64_t select_number(const std::string &sql, model::Deadline deadline);
-
-	static std::string limit_sql(uint64_t limit, uint64_t offset = 0);
-	std::string from_table(const ShardSchema &schema) const;
-	std::optional<PayloadQuery> direct_query(const SharedFilter &filter, const ShardSchema &schema) const;
-	/* FROM and WHERE of matching rows, which include the chosen ones. */
-	std::string chosen_rows(const RowChoice &choice, const ShardSchema &schema, postgres::Parameters *parameters) const;
-	FilterDifference cheapest_form(const SharedFilter &filter, const ShardSchema &schema, model::Deadline deadline);
-	std::string from_surplus(const FilterDifference &filter, const ShardSchema &schema,
-							 postgres::Parameters *parameters) const;
-	std::string count_sql(const PointCount &count, const ShardSchema &schema, postgres::Parameters *parameters) const;
-	std::string from_own_counters() const;
-	std::string field_counts_sql(const ShardSchema &schema, const std::vector<IndexedField> &fields) const;
-	std::string where(const model::Filter *filter, const ShardSchema &schema, postgres::Parameters *parameters) const;
-	std::string where(const Sieve &sieve, const ShardSchema &schema, postgres::Parameters *parameters) const;
-	template <class Search>
-	std::string search_statement(const ShardSchema &schema, const Search &search, const SearchSql &parts,
-								 const PointColumns &columns, postgres::Parameters *parameters) const;
 
 	std::shared_ptr<postgres::Pool> pool_;
 	ShardState state_;

@@ -6,7 +6,6 @@
  * which records the operation in the same transaction. Since updates of a shard
  * follow one another, the statement sees all that came before it.
  */
-#include <fmt/core.h>
 
 #include <thread>
 
@@ -18,17 +17,6 @@
 #include "tracing/span.h"
 
 namespace vecext::shard {
-
-namespace {
-
-/* The condition runs before the change, and limits its waits for rows. The count is below 0 if the API deletes
- * what SQL has written and the counter does not have yet. */
-constexpr char kRecordedChange[] = "WITH changed AS ({}) UPDATE {}.shards SET operation = {}, points = points + "
-								   "(SELECT coalesce(sum(added), 0) FROM changed)"
-								   " WHERE collection = {} AND shard = {} AND set_config('lock_timeout', '100ms', "
-								   "true) <> '' RETURNING greatest(points, 0)";
-
-} /* namespace */
 
 /* An application's transaction may hold a row for long. Other updates go on between the attempts. */
 UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until)
@@ -61,17 +49,13 @@ void LocalShard::fold_sql_writes(Time begin_until)
 	if (!lock)
 		return;
 	postgres::Parameters parameters(pool_->types());
-	record(fmt::format("DELETE FROM {}.sql_writes WHERE collection = {} AND shard = {} RETURNING added", kStorageSchema,
-					   state_.collection, state_.shard),
-		   &parameters);
+	record(take_sql_writes_sql(state_.collection, state_.shard), &parameters);
 }
 
 void LocalShard::record(const std::string &change, postgres::Parameters *parameters)
 {
 	const uint64_t number = operation_ + 1;
-	const std::string sql =
-		fmt::format(kRecordedChange, change, kStorageSchema, parameters->add_integer(static_cast<int64_t>(number)),
-					state_.collection, state_.shard);
+	const std::string sql = recorded_change_sql(change, state_.collection, state_.shard, number, parameters);
 	const postgres::Result result = pool_->updates().execute(model::kNoDeadline, sql, *parameters);
 	if (result.rows() != 1)
 		throw model::internal("the shard is not in the catalog");

@@ -22,6 +22,9 @@ namespace vecext::shard {
 struct AttachedColumn;
 struct AttachedTable;
 
+/* The storage of points: their tables and the catalog's. */
+inline constexpr char kStorageSchema[] = "qdrant_storage";
+
 struct TableShape {
 	std::shared_ptr<const AttachedTable> attached; /* null for a collection's own table */
 	bool takes_sql_writes = false;                 /* so the counter in memory may lag */

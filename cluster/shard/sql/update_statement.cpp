@@ -3,6 +3,8 @@
  */
 #include "shard/sql/update_statement.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <functional>
 #include <map>
@@ -314,6 +316,25 @@ UpdateStatement update_statement(const UpdateTarget &target, const model::Update
 	else
 		std::visit(UpdateWriter{target, statement}, operation);
 	return statement;
+}
+
+std::string take_sql_writes_sql(uint64_t collection, uint32_t shard)
+{
+	return fmt::format("DELETE FROM {}.sql_writes WHERE collection = {} AND shard = {} RETURNING added", kStorageSchema,
+					   collection, shard);
+}
+
+/* The condition runs before the change, and limits its waits for rows. The count is below 0 if the API deletes
+ * what SQL has written and the counter does not have yet. */
+std::string recorded_change_sql(const std::string &change, uint64_t collection, uint32_t shard, uint64_t operation,
+								postgres::Parameters *parameters)
+{
+	return fmt::format("WITH changed AS ({}) UPDATE {}.shards SET operation = {},"
+					   " points = points + (SELECT coalesce(sum(added), 0) FROM changed)"
+					   " WHERE collection = {} AND shard = {} AND set_config('lock_timeout', '100ms', true) <> ''"
+					   " RETURNING greatest(points, 0)",
+					   change, kStorageSchema, parameters->add_integer(static_cast<int64_t>(operation)), collection,
+					   shard);
 }
 
 } /* namespace vecext::shard */

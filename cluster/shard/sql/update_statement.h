@@ -44,4 +44,11 @@ struct UpdateStatement {
 /* Reads the table if points must exist, or to choose a part. */
 UpdateStatement update_statement(const UpdateTarget &target, const model::UpdateOperation &operation);
 
+/* A change that deletes the notes of what SQL has written, and returns the points that they added. */
+std::string take_sql_writes_sql(uint64_t collection, uint32_t shard);
+
+/* On a single node: runs a change, records it as that operation, and returns the shard's number of points. */
+std::string recorded_change_sql(const std::string &change, uint64_t collection, uint32_t shard, uint64_t operation,
+								postgres::Parameters *parameters);
+
 } /* namespace vecext::shard */

@@ -1,0 +1,146 @@
+/*
+ * count_statements.cpp: the statements of counts and facets.
+ */
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "shard/sql/read_statements.h"
+
+namespace vecext::shard {
+
+using postgres::Parameters;
+
+namespace {
+
+constexpr uint64_t kMostFacetHits = INT32_MAX / 2;
+
+/* One row, for a statement that names the table only in an argument. It locks the table, so PostgreSQL looks the
+ * name up again if a recovery has replaced it. */
+std::string from_lock_on(const std::string &table)
+{
+	return " FROM (SELECT count(*) FROM " + table + " WHERE false) AS locked";
+}
+
+/* One row with `points`, which belongs to the same snapshot as the table's rows. */
+std::string from_own_counters(const OwnTarget &target)
+{
+	const std::string own = fmt::format("collection = {} AND shard = {}", target.collection, target.shard);
+	return from_lock_on(target.table) +
+		   fmt::format(", (SELECT points + (SELECT coalesce(sum(added), 0) FROM {0}.sql_writes WHERE {1})"
+					   " AS points FROM {0}.shards WHERE {1} OFFSET 0) AS counters",
+					   kStorageSchema, own);
+}
+
+std::string from_surplus(const OwnTarget &target, const FilterDifference &filter, Parameters *parameters)
+{
+	const std::string rows = from_matches(target, &*filter.surplus, parameters);
+	return " FROM (SELECT *" + rows + " OFFSET 0) AS t" + where_sql(target, filter.whole.get(), parameters);
+}
+
+/* No index lists the points that pass must_not, so the others are counted. */
+std::string count_sql(const OwnTarget &target, const PointCount &count, Parameters *parameters)
+{
+	const std::optional<PayloadQuery> query = count.filter ? direct_query(target, count.filter) : std::nullopt;
+	if (!is_whole_filter(query))
+		return "SELECT count(*)" + from_matches(target, count.filter.get(), parameters);
+	const model::Filter &filter = *count.filter;
+	if (!count.exact || target.points <= kFewPoints || !filter.must.empty() || !filter.should.empty() ||
+		filter.min_should)
+		return fmt::format("SELECT payload_count('{}', {}, {})", target.table, parameters->add_jsonb(query->json),
+						   count.exact) +
+			   from_lock_on(target.table);
+	const auto others = std::make_shared<model::Filter>();
+	others->should = filter.must_not;
+	return fmt::format("SELECT coalesce(max(points), 0) - ({}){}",
+					   others->should.empty() ? "0" : count_sql(target, {others, true}, parameters),
+					   from_own_counters(target));
+}
+
+postgres::Statement facet_by_aggregate(const ReadTarget &target, const FacetCount &facet)
+{
+	Parameters parameters(target.extension.types);
+	std::string sql =
+		fmt::format("SELECT payload_facet({}, {}, {})::text{}", target.schema.shape.payload_for(facet.key),
+					field_sql(facet.key, facet.type), std::min(facet.limit, kMostFacetHits),
+					from_matches(target, facet.filter.get(), &parameters));
+	return {std::move(parameters), std::move(sql)};
+}
+
+} /* namespace */
+
+postgres::Statement count_statement(const OwnTarget &target, const PointCount &count, const FilterDifference &filter)
+{
+	Parameters parameters(target.extension.types);
+	std::string sql = count_sql(target, {filter.whole, count.exact || filter.surplus}, &parameters);
+	if (filter.surplus)
+		sql = "SELECT (" + sql + ") - count(*)" + from_surplus(target, filter, &parameters);
+	return {std::move(parameters), std::move(sql)};
+}
+
+postgres::Statement count_statement(const AttachedTarget &target, const PointCount &count)
+{
+	Parameters parameters(target.extension.types);
+	std::string sql = "SELECT count(*)" + from_matches(target, count.filter.get(), &parameters);
+	return {std::move(parameters), std::move(sql)};
+}
+
+/* Each value of the surplus may drop out of the leading ones, so as many more are counted. */
+postgres::Statement facet_statement(const OwnTarget &target, const FacetCount &facet, const FilterDifference &filter)
+{
+	constexpr uint64_t kMostPointsAlwaysExact = 100000;
+	const std::optional<PayloadQuery> query = direct_query(target, filter.whole);
+	if (!is_whole_filter(query))
+		return facet_by_aggregate(target, facet);
+	Parameters parameters(target.extension.types);
+	const uint64_t limit = std::min(facet.limit, kMostFacetHits);
+	const std::string field = field_sql(facet.key, facet.type);
+	const bool exact = facet.exact || filter.surplus || target.points <= kMostPointsAlwaysExact;
+	const std::string surplus = filter.surplus ? fmt::format("payload_facet(t.payload, {}, {}){}", field,
+															 kMostFacetHits, from_surplus(target, filter, &parameters))
+											   : "NULL::jsonb";
+	std::string sql = fmt::format(
+		"SELECT payload_count_values('{}', {}, {} + coalesce(jsonb_array_length(hits), 0), {}, points, {})::text,"
+		" hits::text{}, (SELECT {}) AS surplus (hits)",
+		target.table, parameters.add_jsonb(query->json), limit, field, exact, from_own_counters(target), surplus);
+	return {std::move(parameters), std::move(sql)};
+}
+
+postgres::Statement facet_statement(const AttachedTarget &target, const FacetCount &facet)
+{
+	return facet_by_aggregate(target, facet);
+}
+
+postgres::Statement more_than_statement(const ReadTarget &target, const model::Filter &filter, uint64_t count)
+{
+	Parameters parameters(target.extension.types);
+	std::string sql = "SELECT" + from_matches(target, &filter, &parameters) + limit_sql(1, count);
+	return {std::move(parameters), std::move(sql)};
+}
+
+postgres::Statement total_points_statement(const OwnTarget &target)
+{
+	return {.sql = "SELECT coalesce(max(points), 0)" + from_own_counters(target)};
+}
+
+postgres::Statement table_bytes_statement(const OwnTarget &target)
+{
+	return {.sql = "SELECT coalesce(pg_table_size(to_regclass('" + target.table + "')), 0)::bigint"};
+}
+
+postgres::Statement field_counts_statement(const OwnTarget &target, const std::vector<IndexedField> &fields)
+{
+	const bool is_direct = target.extension.reads_indexes;
+	std::vector<std::string> counts;
+	for (const IndexedField &field : fields) {
+		const std::string arguments = field_sql(field.path, field.type);
+		counts.push_back(is_direct
+							 ? fmt::format("points - payload_count_missing('{}', {}, points <= {})", target.table,
+										   arguments, kFewPoints)
+							 : fmt::format("count(*) FILTER (WHERE payload_has_value(t.payload, {}))", arguments));
+	}
+	return {.sql = fmt::format("SELECT unnest(ARRAY[{}]){}", fmt::join(counts, ", "),
+							   is_direct ? from_own_counters(target) : target.from)};
+}
+
+} /* namespace vecext::shard */

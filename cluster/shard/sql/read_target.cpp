@@ -1,0 +1,70 @@
+/*
+ * read_target.cpp: see read_target.h.
+ */
+#include "shard/sql/read_target.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <bit>
+
+#include "postgres/nul_escape.h"
+#include "vecext/filter/field_value.h"
+
+namespace vecext::shard {
+
+namespace {
+
+/* A prepared statement keeps its plan until the next ANALYZE, and a plan for few rows scans the table.
+ * The comment makes it a new statement whenever the shard has doubled. */
+std::string from_sized(const std::string &rows, uint64_t points)
+{
+	return " FROM " + rows + " AS t /* 2^" + std::to_string(std::bit_width(points)) + " */";
+}
+
+} /* namespace */
+
+OwnTarget::OwnTarget(ReadTarget target) : ReadTarget(std::move(target))
+{
+	from = from_sized(table, points);
+}
+
+AttachedTarget::AttachedTarget(ReadTarget target) : ReadTarget(std::move(target))
+{
+	from = from_sized(schema.shape.subquery(), points);
+}
+
+std::string limit_sql(uint64_t limit, uint64_t offset)
+{
+	constexpr uint64_t most = INT64_MAX;
+	std::string sql = " LIMIT " + std::to_string(std::min(limit, most));
+	return offset ? sql + " OFFSET " + std::to_string(std::min(offset, most)) : sql;
+}
+
+std::string where_sql(const ReadTarget &target, const model::Filter *filter, postgres::Parameters *parameters)
+{
+	return filter ? " WHERE " + filter_sql(*filter, target.schema, parameters) : " WHERE true";
+}
+
+std::string from_matches(const ReadTarget &target, const model::Filter *filter, postgres::Parameters *parameters)
+{
+	return target.from + where_sql(target, filter, parameters);
+}
+
+std::optional<PayloadQuery> direct_query(const OwnTarget &target, const SharedFilter &filter)
+{
+	static const model::Filter everything;
+	return target.extension.reads_indexes ? payload_query(filter ? *filter : everything, target.schema) : std::nullopt;
+}
+
+bool is_whole_filter(const std::optional<PayloadQuery> &query)
+{
+	return query && query->excluded.empty();
+}
+
+std::string field_sql(const std::string &path, model::PayloadFieldType type)
+{
+	return fmt::format("{}, '{}'", postgres::path_literal(path), filter::name_of(field_type(type)));
+}
+
+} /* namespace vecext::shard */

@@ -1,0 +1,54 @@
+/*
+ * read_target.h: what a read knows of its shard's table, and the clauses that all reads share.
+ *
+ * Each kind of table has its own type. A function that takes a ReadTarget serves both kinds. Where the kinds differ,
+ * there is an overload for each.
+ */
+#pragma once
+
+#include "postgres/connection.h"
+#include "shard/read_request.h"
+#include "shard/shard_schema.h"
+#include "shard/sql/filter_sql.h"
+
+namespace vecext::shard {
+
+/* A scan of so few takes a few milliseconds. */
+inline constexpr uint64_t kFewPoints = 10000;
+
+struct ReadTarget {
+	const ShardSchema &schema;
+	const std::string &table; /* with its schema */
+	uint64_t collection;
+	uint32_t shard;
+	uint64_t points; /* when the read began */
+	postgres::Extension extension;
+	std::string from{}; /* the FROM clause, which calls the table t; each kind sets it */
+};
+
+/* A collection's own table. It has counters, and payload indexes that the extension's functions can read. */
+struct OwnTarget : ReadTarget {
+	explicit OwnTarget(ReadTarget target);
+};
+
+/* An application's table. Its `points` are an estimate, and the planner chooses among its indexes. */
+struct AttachedTarget : ReadTarget {
+	explicit AttachedTarget(ReadTarget target);
+};
+
+/* The numbers are part of the text. A generic plan for LIMIT $1 would expect a tenth of the table and read it whole. */
+std::string limit_sql(uint64_t limit, uint64_t offset = 0);
+
+/* A WHERE clause, and the same after the FROM clause. The filter may be null. */
+std::string where_sql(const ReadTarget &target, const model::Filter *filter, postgres::Parameters *parameters);
+std::string from_matches(const ReadTarget &target, const model::Filter *filter, postgres::Parameters *parameters);
+
+/* Generic plans cannot know how many rows a filter keeps. So the extension's functions read the payload indexes and
+ * decide as they go (src/payload/read). This is the filter for them, or none if it is left to the planner. */
+std::optional<PayloadQuery> direct_query(const OwnTarget &target, const SharedFilter &filter);
+bool is_whole_filter(const std::optional<PayloadQuery> &query);
+
+/* The arguments `path` and `type` of those functions. */
+std::string field_sql(const std::string &path, model::PayloadFieldType type);
+
+} /* namespace vecext::shard */
