@@ -66,7 +66,7 @@ void distrust_tables(consensus::Store &store, model::PeerId self)
 	spdlog::warn("PostgreSQL has failed over or was restored, and may lack commits; this peer's replicas are compared "
 				 "with the others before they serve again");
 	try {
-		distrust_own_replicas(store, self);
+		maintenance::distrust_own_replicas(store, self);
 	} catch (const model::Error &error) {
 		throw model::Error(model::ErrorKind::kUnavailable,
 						   fmt::format("PostgreSQL has failed over, and this peer needs a majority of the cluster "
@@ -158,6 +158,7 @@ LocalPeer::LocalPeer(TableOfContent &toc, consensus::Store &store, peer::Network
 		reconciler_.see(state);
 	});
 	serve(network);
+	rollback_guard_.start();
 	rollback_guard_.mark_now(kWaitForFirstMark);
 	reconciler_.await_all(revision_at_start_, Clock::now() + kWaitAtStart);
 }
