@@ -68,6 +68,7 @@ class Browser:
         self.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": KEEP_TOASTS})
         saving = {"behavior": "allow", "downloadPath": str(self.downloads)}
         self.driver.execute_cdp_cmd("Browser.setDownloadBehavior", saving)
+        self.driver.execute_cdp_cmd("Browser.grantPermissions", {"permissions": ["clipboardSanitizedWrite"]})
         self.root, self.requests, self.expected = "", [], set()
         self.look("light", DESKTOP)
         PICTURES.mkdir(parents=True, exist_ok=True)
