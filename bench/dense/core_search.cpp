@@ -222,6 +222,7 @@ private:
 } /* namespace */
 
 /* An exception ends the process. The index lasts as long as the process. */
+/* NOLINTNEXTLINE(bugprone-exception-escape) */
 extern "C" void *core_build(const float *values, uint32_t count, uint32_t dims, int m, int ef_construction,
 							int threads) noexcept
 {
@@ -241,6 +242,7 @@ extern "C" void *core_build(const float *values, uint32_t count, uint32_t dims, 
 	return std::make_unique<CoreSearch>(Rows{values, count, dims}, options).release();
 }
 
+/* NOLINTNEXTLINE(bugprone-exception-escape) */
 extern "C" void core_search(void *index, const float *queries, uint32_t count, uint32_t k, uint32_t ef,
 							uint32_t *found) noexcept
 {

@@ -43,7 +43,7 @@ model::Condition with_substrings(model::FieldCondition field, const model::Paylo
 		return field;
 	}
 	const std::vector<std::string> words = split_at_white_space(match->text);
-	const auto any = std::make_shared<model::Filter>();
+	auto any = std::make_shared<model::Filter>();
 	field.match = model::MatchAny(); /* matches nothing, as a text without words does */
 	any->should.emplace_back(field);
 	for (const std::string &word : words) {
