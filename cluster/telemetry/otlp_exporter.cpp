@@ -194,7 +194,9 @@ void OtlpExporter::work()
 				client = std::make_unique<http_client::Client>(
 					http_client::Certificates{settings_.ca_cert, settings_.client_cert, settings_.client_key});
 			std::string body = encode_batch(std::move(batch), settings_.resource);
-			taken = deliver(*client, settings_.compresses ? gzipped(body) : std::move(body), spans);
+			if (settings_.compresses)
+				body = gzipped(std::move(body));
+			taken = deliver(*client, body, spans);
 		} catch (const std::exception &error) {
 			note({error.what()});
 		}
