@@ -133,7 +133,7 @@ IndexShape shape_of(PlannerInfo *root, const IndexOptInfo *info)
 	const IndexFormat &format = meta.format;
 	const double bytes = value_bytes(root, info, format);
 	/* The default format is searched through its packed copy, which also reads one record a step. */
-	const bool coded = format.code_bits != 0 || format.is_default_compact();
+	const bool coded = format.code_bits != 0 || format.relies_on_copy();
 	return {
 		.rows = rows,
 		.pages = pages,
@@ -173,6 +173,7 @@ Cost visit_cpu_cost(const IndexShape &shape)
 
 double visits_per_row(const IndexShape &shape)
 {
+	constexpr double kFreshInScan = 0.5; /* of a node's neighbours, those that were not met before */
 	return shape.coded ? 1 : std::max(1.0, shape.neighbours * kFreshInScan);
 }
 

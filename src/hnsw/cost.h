@@ -7,10 +7,6 @@
 
 namespace vecext::hnsw {
 
-/* In a plain layout, the share of a node's neighbours that were not met before. It falls as a
- * search goes on: a walk under a filter has 160 steps or more. */
-constexpr double kFreshInScan = 0.5, kFreshInWalk = 0.25;
-
 /* What the distance of one row of the table costs beyond what PostgreSQL counts: its
  * arithmetic, and reading the vector from TOAST. */
 Cost uncounted_distance_cost(PlannerInfo *root, const IndexOptInfo *index);

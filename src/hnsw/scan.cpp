@@ -1,7 +1,7 @@
 /*
  * scan.cpp: an index scan: ORDER BY column <op> query.
  *
- * The first call of a (re)scan searches (index_search.h); rows come out in the
+ * The first call of a (re)scan searches (hnsw/search/sources.h); rows come out in the
  * order of their exact distances. No lock and no pin is kept between calls.
  */
 #include "hnsw/scan.h"
@@ -10,24 +10,19 @@
 
 extern "C" {
 #include "access/relscan.h"
-#include "pgstat.h"
-#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 }
 
-#include "hnsw/search/index_search.h"
-#include "pg/snapshot_age.h"
+#include "candidates/index_scan.h"
+#include "hnsw/search/sources.h"
 
 namespace vecext::hnsw {
 
 namespace {
 
 struct HnswScan {
-	IndexSearch *search;
-	bool searched;
-	bool has_prior;
-	FoundRow prior;
-	uint32 expected_rows; /* 0: unknown */
+	candidates::OrderedScan rows;
+	IndexSearch *search = nullptr;
 };
 
 HnswScan *state_of(IndexScanDesc scan)
@@ -35,21 +30,17 @@ HnswScan *state_of(IndexScanDesc scan)
 	return static_cast<HnswScan *>(scan->opaque);
 }
 
-void begin_search(IndexScanDesc scan, IndexSearch *search)
+void begin_search(IndexScanDesc scan, HnswScan *state)
 {
-	pgstat_count_index_scan(scan->indexRelation);
-	pg::count_index_search(scan);
-	search->reader.ignore_killed = scan->ignore_killed_tuples;
-	search->table.heap = scan->heapRelation;
-	search->table.snapshot = scan->xs_snapshot;
-	const ScanKey key = scan->orderByData;
-	search->reader.by_examples = key->sk_strategy == kExamplesStrategy;
-	ScanWants wants = scan_wants(scan->indexRelation);
-	wants.rows = state_of(scan)->expected_rows;
-	const MetaPage meta = read_meta(scan->indexRelation);
-	search_first(search, meta, key->sk_argument, (key->sk_flags & SK_ISNULL) != 0, wants);
-	count_search(scan->indexRelation, meta, search->proposals.way, search->layer.counters.nodes_visited,
-				 search->pending_counters.entries);
+	MemoryContext caller = MemoryContextSwitchTo(query_context(state->search));
+	begin_query(state->search,
+				{.value = state->rows.begin(scan), .by_examples = scan->orderByData->sk_strategy == kExamplesStrategy});
+	const ScanRequest request = {scan_wants(scan->indexRelation), state->rows.k};
+	const bool is_relaxed = request.iteration == IterativeScan::kRelaxed;
+	state->rows.read_from(open_graph_scan(state->search, request),
+						  is_relaxed ? candidates::LateRows::kKeep : candidates::LateRows::kDrop);
+	finish_batch(state->search);
+	MemoryContextSwitchTo(caller);
 }
 
 } /* namespace */
@@ -57,15 +48,15 @@ void begin_search(IndexScanDesc scan, IndexSearch *search)
 IndexScanDesc hnsw_begin_scan(Relation index, int nkeys, int norderbys)
 {
 	IndexScanDesc scan = RelationGetIndexScan(index, nkeys, norderbys);
-	auto *state = static_cast<HnswScan *>(palloc0(sizeof(HnswScan)));
-	state->search = create_search(index);
+	auto *state = candidates::create<HnswScan>();
+	state->search = create_search(index, &state->rows, &state->rows.stats);
 	scan->opaque = state;
 	return scan;
 }
 
 void expect_rows(IndexScanDesc scan, uint32 rows)
 {
-	state_of(scan)->expected_rows = rows;
+	state_of(scan)->rows.k = rows;
 }
 
 void hnsw_rescan(IndexScanDesc scan, ScanKey keys, int nkeys, ScanKey orderbys, int norderbys)
@@ -79,8 +70,8 @@ void hnsw_rescan(IndexScanDesc scan, ScanKey keys, int nkeys, ScanKey orderbys, 
 		memmove(scan->keyData, keys, scan->numberOfKeys * sizeof(ScanKeyData));
 	if (orderbys != nullptr && scan->numberOfOrderBys > 0)
 		memmove(scan->orderByData, orderbys, scan->numberOfOrderBys * sizeof(ScanKeyData));
-	reset_search(state->search);
-	state->searched = state->has_prior = false;
+	forget_query(state->search);
+	state->rows.rescan();
 }
 
 bool hnsw_get_tuple(IndexScanDesc scan, ScanDirection direction)
@@ -89,30 +80,15 @@ bool hnsw_get_tuple(IndexScanDesc scan, ScanDirection direction)
 	Assert(ScanDirectionIsForward(direction));
 	if (scan->orderByData == nullptr || scan->numberOfOrderBys == 0)
 		elog(ERROR, "cannot scan hnsw index without order");
-	if (state->has_prior)
-		pg::check_snapshot_age(scan->heapRelation, ItemPointerGetBlockNumber(&scan->xs_heaptid), scan->xs_snapshot);
-	if (state->searched && scan->kill_prior_tuple && state->has_prior)
-		kill_found_row(state->search, state->prior);
-	MemoryContext caller = MemoryContextSwitchTo(state->search->reader.context);
-	if (!state->searched)
-		begin_search(scan, state->search);
-	state->searched = true;
-	const FoundRow *row = next_found(state->search);
-	MemoryContextSwitchTo(caller);
-	state->has_prior = row != nullptr;
-	if (row == nullptr)
-		return false;
-	state->prior = *row;
-	state->search->progress.last_distance = row->distance;
-	scan->xs_heaptid = tid_of(row->row);
-	scan->xs_recheck = false;
-	scan->xs_recheckorderby = false;
-	return true;
+	if (!state->rows.has_begun())
+		begin_search(scan, state);
+	return state->rows.next();
 }
 
 void hnsw_end_scan(IndexScanDesc scan)
 {
 	HnswScan *state = state_of(scan);
+	state->rows.end();
 	destroy_search(state->search);
 	pfree(state);
 	scan->opaque = nullptr;

@@ -95,7 +95,7 @@ TEST(FormatChoice, CodesKeepTheLayoutAndTheValues)
 {
 	for_each_column(kCompactFromDims, 4096, [](const FormatRequest &request) {
 		for (const FormatRequest &other : with_all_codes(request)) {
-			EXPECT_TRUE(accepted_format(other).format.is_default_compact());
+			EXPECT_TRUE(accepted_format(other).format.relies_on_copy());
 			EXPECT_EQ(values_of(accepted_format(other)), values_of(accepted_format(request)));
 		}
 	});

@@ -49,8 +49,9 @@ struct IndexFormat {
 
 	bool narrowed() const { return (exact & kExactNarrowed) != 0; }
 	bool rounded() const { return (exact & kExactRounded) != 0; }
-	/* The default format, or one that differs from it only in its codes or in the precision of its values. */
-	bool is_default_compact() const
+	/* Whether searches and merges are meant to run in a full packed copy, and use the codes on pages only without one.
+	 * That holds for the default format, with any codes and any precision of its values. */
+	bool relies_on_copy() const
 	{
 		return rounded() || (compact && !exact_in_heap() && pending_bits != 0 && dims >= kCompactFromDims);
 	}

@@ -188,7 +188,7 @@ bool want_copy_for_changes(Relation index, uint64 rows)
 	constexpr uint64 kNodesPerRow = 64;
 	const MetaPage meta = read_meta(index);
 	const uint64 nodes = estimated_nodes(index, meta);
-	if (!meta.format.is_default_compact() || !can_have_copy(index, meta.format) || !may_have_copy(index) ||
+	if (!meta.format.relies_on_copy() || !can_have_copy(index, meta.format) || !may_have_copy(index) ||
 		meta.state.entry_point == kNoNode || rows * kNodesPerRow < nodes || !is_worth_a_copy(index, meta.format, nodes))
 		return false;
 	const EntryRef ref = find_or_add_entry(index);

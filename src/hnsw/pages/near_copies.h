@@ -42,7 +42,7 @@ inline void measure_near_copies(const IndexHandle &handle, const float *projecti
 /* Whether the index has the default format's codes, or finer ones, and the query is one vector. */
 inline bool has_fine_codes(const IndexHandle &handle, const SearchQuery &query)
 {
-	return handle.format.is_default_compact() && handle.format.value_bytes >= handle.format.dims / 2 &&
+	return handle.format.relies_on_copy() && handle.format.value_bytes >= handle.format.dims / 2 &&
 		   query.examples == nullptr;
 }
 

@@ -70,24 +70,11 @@ extern bool hnsw_use_copy;
 extern bool hnsw_debug_build_copy;
 extern bool hnsw_debug_build_on_pages;
 
-/* The caller's filter, with which a search of the packed copy reads fewer pages. Rows that fail it may
- * still be returned. Its functions may run any code. */
-struct RowFilter {
-	static constexpr uint32 kMostRows = 16;
-
-	uint32 (*failing)(void *state, const RowId *rows, uint32 count); /* a bit for each row */
-	bool (*gives_up)(void *state); /* asked before the search goes on; then it returns no more rows */
-	void *state;
-	uint32 expected_reach; /* rows that are looked at until enough pass */
-};
-
 /* How far a scan looks. */
 struct ScanWants {
 	uint32 ef; /* of the beam */
 	IterativeScan iteration;
 	bool everything; /* all rows, measured exactly, before the first is returned; not iterative */
-	uint32 rows = 0; /* how many are going to be read; 0: unknown */
-	const RowFilter *filter = nullptr;
 };
 
 /* What settings make a scan of `index` look at: hnsw.ef_search nodes, then as

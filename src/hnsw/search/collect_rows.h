@@ -30,37 +30,41 @@ struct NodeDistance {
 };
 
 /* Adds the rows of a node, but those that are `known`, while its record is readable. */
-inline void add_rows(const IndexReader &reader, const ScanProgress &progress, FoundRows &found,
-					 const ArenaVector<uint64> &known, uint32 id, const NodeHeader &header, NodeDistance at)
+inline void add_rows(IndexSearch *search, const ArenaVector<uint64> &known, uint32 id, const NodeHeader &header,
+					 NodeDistance at)
 {
-	if (header.state != NodeState::kLive || header.level != 0)
+	search->progress.tuples_visited++;
+	if (header.level != 0)
 		return;
-	for (int i = 0; i < header.row_count; i++) {
-		if (!is_wanted(reader, header, i, known))
+	bool is_dead = true;
+	for (int i = 0; header.state == NodeState::kLive && i < header.row_count; i++) {
+		if (search->reader.ignore_killed && row_killed(header, i))
 			continue;
-		found.rows.push_back({
+		is_dead = false;
+		if (contains_key(known, row_key(header.rows[i])))
+			continue;
+		search->found.rows.push_back({
 			.distance = at.distance,
-			.row = header.rows[i],
-			.node = id,
-			.block = InvalidBlockNumber,
-			.entry = static_cast<uint32>(i),
 			.bound = at.bound,
+			.row = header.rows[i],
+			.has_passed = false,
+			.node = id,
+			.place = {header.value_block, header.value_item},
+			.entry = static_cast<uint32>(i),
 			.norm = header.norm,
-			.value = {header.value_block, header.value_item},
+			.rounding_error = 0,
 		});
-		if (progress.wants.iteration != IterativeScan::kOff)
-			found.met.push_back(row_key(header.rows[i]));
 	}
+	if (unlikely(is_dead))
+		search->found.dead.push_back(at.distance);
 }
 
 /* What a search calls for each node that it scores. */
-inline auto collect_rows(const IndexReader &reader, const PreparedQuery &query, ScanProgress &progress,
-						 FoundRows &found, const ArenaVector<uint64> &known = {})
+inline auto collect_rows(IndexSearch *search, const ArenaVector<uint64> &known = {})
 {
-	return [&, known](uint32 id, const NodeHeader &header, float distance, const void *value) {
-		progress.tuples_visited++;
-		add_rows(reader, progress, found, known, id, header,
-				 {distance, bound_of(reader, query, progress, distance, value)});
+	return [search, known](uint32 id, const NodeHeader &header, float distance, const void *value) {
+		add_rows(search, known, id, header,
+				 {distance, bound_of(search->reader, search->query, search->progress, distance, value)});
 	};
 }
 

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "hnsw/search/index_search.h"
+#include "vecext/packed/query.h"
 
 namespace vecext::hnsw {
 
@@ -15,7 +16,7 @@ bool bounds_examples(const IndexReader &reader);
 
 class CopyBounds {
 public:
-	/* After prepare_for_copy(). False if the copy cannot bound this query. */
+	/* After prepare_source(). False if the copy cannot bound this query. */
 	[[nodiscard]] bool prepare(const IndexSearch &search, const packed::Graph &graph);
 
 	/* As packed::bound_rows() and packed::bound_records(). */

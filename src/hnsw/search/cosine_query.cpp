@@ -8,6 +8,7 @@
 #include "hnsw/search/cosine_query.h"
 
 #include "hnsw/pages/opclass.h"
+#include "hnsw/search/sources.h"
 
 namespace vecext::hnsw {
 

@@ -18,8 +18,11 @@ namespace vecext::hnsw {
  * takes a quarter of it for the row, and a quarter for the query. */
 constexpr float kUnitTolerance = 0x1p-9F;
 
-/* Whether the index is one by inner product, and has the option. */
-bool serves_cosine(Relation index);
+/* What must be taken off a bound from the copy or from a code. */
+inline float bound_tolerance(const IndexReader &reader)
+{
+	return reader.by_cosine ? kUnitTolerance : 0;
+}
 
 /* The index's format with the metric that its queries have. */
 IndexFormat query_format(const IndexReader &reader);

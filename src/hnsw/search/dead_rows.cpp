@@ -46,7 +46,7 @@ void kill_node_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr be
 
 void kill_pending_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr begun)
 {
-	Buffer buffer = ReadBuffer(reader.index, row.block);
+	Buffer buffer = ReadBuffer(reader.index, row.place.block);
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
 	Page page = BufferGetPage(buffer);
 	if (is_page_of_kind(page, PageKind::kPending) && row.entry < pending_header(page)->count &&

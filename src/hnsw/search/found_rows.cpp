@@ -7,37 +7,17 @@ namespace vecext::hnsw {
 
 namespace {
 
-/* Rows in the order of their distances. They are so large that their places are sorted,
- * and then each is moved once. */
-void sort_found(ArenaVector<FoundRow> &rows)
+template <class Unwanted> void drop_new_rows(FoundRows &found, Unwanted is_unwanted)
 {
-	struct Place {
-		float distance;
-		uint32 at;
-	};
-	const uint32 count = rows.size();
-	auto *places = static_cast<Place *>(palloc_extended(sizeof(Place) * count, MCXT_ALLOC_HUGE));
-	auto *found = static_cast<FoundRow *>(palloc_extended(sizeof(FoundRow) * count, MCXT_ALLOC_HUGE));
-	for (uint32 i = 0; i < count; i++)
-		places[i] = {static_cast<float>(rows[i].distance), i};
-	std::sort(places, places + count, [&rows](const Place &a, const Place &b) {
-		return a.distance < b.distance ||
-			   (a.distance == b.distance && row_key(rows[a.at].row) < row_key(rows[b.at].row));
-	});
-	memcpy(found, rows.begin(), sizeof(FoundRow) * count);
-	for (uint32 i = 0; i < count; i++)
-		rows[i] = found[places[i].at];
-	pfree(places);
-	pfree(found);
+	found.rows.resize(std::remove_if(found.rows.begin() + found.given, found.rows.end(), is_unwanted) -
+					  found.rows.begin());
 }
 
 } /* namespace */
 
-bool add_pending(FoundRows &found, const PendingScanCounters &pending_counters, PendingScan *pending,
-				 const ArenaVector<float> &rivals, const ArenaVector<uint64> &known)
+bool add_pending(FoundRows &found, PendingScan *pending, const ArenaVector<float> &rivals,
+				 const ArenaVector<uint64> &known)
 {
-	if (pending_counters.entries == 0)
-		return true;
 	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	ArenaVector<PendingResult> results;
 	results.init(arena, 64);
@@ -53,13 +33,13 @@ bool add_pending(FoundRows &found, const PendingScanCounters &pending_counters, 
 		last = key;
 		found.rows.push_back({
 			.distance = result.distance,
-			.row = result.row,
-			.node = kNoNode,
-			.block = result.block,
-			.entry = result.entry,
 			.bound = result.distance,
+			.row = result.row,
+			.has_passed = false,
+			.node = kNoNode,
+			.place = {result.block, 0},
+			.entry = result.entry,
 			.norm = result.norm,
-			.value = {InvalidBlockNumber, 0},
 			.rounding_error = result.rounding_error,
 		});
 		found.pending_keys.push_back(key);
@@ -71,11 +51,9 @@ bool add_pending(FoundRows &found, const PendingScanCounters &pending_counters, 
 ArenaVector<uint64> known_rows(const FoundRows &found)
 {
 	ArenaVector<uint64> known;
-	known.init(pg::context_arena(CurrentMemoryContext), found.met.size() + found.pending_keys.size());
-	for (const uint64 key : found.met)
-		known.push_back(key);
-	for (const uint64 key : found.pending_keys)
-		known.push_back(key);
+	known.init(pg::context_arena(CurrentMemoryContext), found.rows.size());
+	for (const FoundRow &row : found.rows)
+		known.push_back(row_key(row.row));
 	std::sort(known.begin(), known.end());
 	return known;
 }
@@ -84,53 +62,29 @@ void drop_duplicates(FoundRows &found)
 {
 	if (found.pending_keys.empty())
 		return;
-	uint32 kept = 0;
-	for (const FoundRow &row : found.rows)
-		if (row.node == kNoNode || !contains_key(found.pending_keys, row_key(row.row)))
-			found.rows[kept++] = row;
-	found.rows.resize(kept);
+	drop_new_rows(found, [&](const FoundRow &row) {
+		return row.node != kNoNode && contains_key(found.pending_keys, row_key(row.row));
+	});
 }
 
 void drop_graph_rows(FoundRows &found)
 {
-	uint32 kept = 0;
-	for (const FoundRow &row : found.rows)
-		if (row.node == kNoNode)
-			found.rows[kept++] = row;
-	found.rows.resize(kept);
-	found.met.clear();
+	drop_new_rows(found, [](const FoundRow &row) { return row.node != kNoNode; });
+	found.dead.clear();
 }
 
-void drop_too_near(FoundRows &found, double least)
+uint64 rows_up_to_rank(const FoundRows &found, uint64 rank)
 {
-	uint32 kept = 0;
-	for (const FoundRow &row : found.rows)
-		if (row.distance >= least)
-			found.rows[kept++] = row;
-	found.rows.resize(kept);
-}
-
-void drop_returned(FoundRows &found)
-{
-	uint32 kept = 0;
-	for (uint32 i = found.next_row; i < found.rows.size(); i++)
-		found.rows[kept++] = found.rows[i];
-	found.rows.resize(kept);
-	found.next_row = 0;
-}
-
-void sort_nearest(FoundRows &found, const ScanProgress &progress, uint32 count)
-{
-	constexpr uint32 kRowsPerSorted = 4;
-	ArenaVector<FoundRow> &rows = found.rows;
-	if (progress.wants.iteration == IterativeScan::kOff && count <= rows.size() / kRowsPerSorted) {
-		std::partial_sort(rows.begin(), rows.begin() + count, rows.end(),
-						  [](const FoundRow &a, const FoundRow &b) { return is_nearer_row(a, b); });
-		found.sorted = count;
-	} else {
-		sort_found(rows);
-		found.sorted = rows.size();
-	}
+	const uint64 count = uint64{found.rows.size()} + found.dead.size();
+	if (found.dead.empty() || count <= rank)
+		return rank;
+	auto *all = static_cast<float *>(palloc_extended(count * sizeof(float), MCXT_ALLOC_HUGE));
+	std::ranges::transform(found.rows, std::ranges::copy(found.dead, all).out, &FoundRow::distance);
+	std::nth_element(all, all + rank, all + count);
+	const float last = all[rank];
+	pfree(all);
+	const uint64 dead = std::ranges::count_if(found.dead, [last](float distance) { return distance <= last; });
+	return rank - std::min(dead, rank);
 }
 
 } /* namespace vecext::hnsw */

@@ -1,68 +1,81 @@
 /*
- * index_search.h: one search of an hnsw index: a query in, rows in the order of
- * their exact distances out, batch by batch. Both the access method's scan
- * (scan.cpp) and the filtered scan (src/search) search by it.
- *
- * An IndexSearch owns nothing but memory of its contexts and holds no lock and no
- * pin between calls; it is trivially destructible, so errors may jump over it.
- * Everything of one query lies in reader.context, reset by reset_search().
- *
- * Rows found may have been removed by VACUUM before the caller looks at them:
- * their heap slots can then hold only rows that an MVCC snapshot taken before
- * cannot see. Callers use MVCC snapshots only.
+ * index_search.h: the state that the sources of one search (sources.h) share.
  */
 #pragma once
 
-#include <span>
+#include "hnsw/copy/use.h"
+#include "hnsw/search/found_rows.h"
 
-#include "hnsw/search/proposals.h"
-#include "hnsw/search/rescoring.h"
+extern "C" {
+#include "common/pg_prng.h"
+}
 
 namespace vecext::hnsw {
+
+/* A few nodes whose rows have passed the filter. A walk among the matches starts from them. */
+struct MatchingNodes {
+	uint32 ids[8];
+	uint32 count;
+
+	void add(uint32 id)
+	{
+		if (count < lengthof(ids))
+			ids[count++] = id;
+	}
+};
+
+struct NodeSample {
+	pg_prng_state random;
+	BlockNumber blocks; /* of the index; 0 before the first draw */
+	MatchingNodes met, drawn;
+};
 
 struct IndexSearch {
 	/* Kept over queries. */
 	IndexReader reader;
-	TableValues table;
+	candidates::Table *table; /* null in the planner */
+	candidates::SearchStats *stats;
+	uint32 ways; /* bit 1 << GraphWay: a batch ended that way */
 
 	/* Of one query. */
+	GraphQuery given;
+	MetaPage meta; /* when it began */
+	GraphWay way;  /* of the last source */
+	bool has_full_copy;
+	bool is_counted;
+	candidates::SearchStats stats_before;
+	NodeSample sample;
+
+	/* Of one source. */
 	PreparedQuery query;
 	ScanProgress progress;
 	LayerSearch layer;
-	Proposals proposals;
 	FoundRows found;
-	Rescoring rescoring;
 	PendingScanCounters pending_counters;
 };
 
-/* Makes a search of `index` in memory of the current context. */
-IndexSearch *create_search(Relation index);
-void destroy_search(IndexSearch *search);
+/* Whether the distances of a scan are those of the index's own values. The bounds of a full copy are about these. */
+bool orders_by_index_values(const IndexReader &reader);
+/* Whether a walk of the copy serves the kind of query and the settings. */
+bool copy_serves(const IndexReader &reader);
+/* Whether a full copy can give bounds for the query. */
+bool can_bound_in_copy(const IndexSearch *search);
 
-/* Forgets query and results. */
-void reset_search(IndexSearch *search);
+/* Readies the query for the copy, for pending rows and for exact distances. For a query that has no distance to
+ * anything, any row is as good as another. */
+void prepare_source(IndexSearch *search);
+/* After that: for the codes of nodes, and for a beam on pages too. */
+void prepare_codes_of_nodes(IndexSearch *search, const MetaPage &meta);
+void prepare_beam(IndexSearch *search, const MetaPage &meta, uint32 ef);
 
-/* Sets the query from a datum of the indexed type, or from a vecquery if the caller
- * has set by_examples: converts it, rotates it, and readies graph and layer search
- * for a beam of ef. Call with reader.context current.
- * For a query that has no distance to anything (NULL, zero norm under cosine) any
- * row is as good as another. */
-void prepare_search(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, uint32 ef);
+/* Notes that a source reads pages although a copy was expected. */
+void leave_copy(IndexSearch *search);
 
-/* The same, but only for the copy, pending rows and exact distances. */
-void prepare_for_copy(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null);
+/* Reads the chain of pending rows. */
+PendingScan *read_pending(IndexSearch *search, const IndexState &state, PendingEffort effort, uint32 best,
+						  bool is_filtered = false);
 
-/* The first batch: pending rows, and the nearest in the copy or on pages; or everything. */
-void search_first(IndexSearch *search, const MetaPage &meta, Datum datum, bool is_null, const ScanWants &wants);
-
-/* What next_found() will give next, as far as it is known: at most `most` rows, or a round of the copy. */
-std::span<const FoundRow> found_ahead(const IndexSearch *search, uint32 most);
-
-/* Moves on to the next row, searching as ScanWants, hnsw.max_scan_tuples and the
- * memory limit allow. Null at the end. With reader.context current. */
-const FoundRow *next_found(IndexSearch *search);
-
-/* Notes on its page that a row is dead to everyone (dead_rows.h). */
-void kill_found_row(IndexSearch *search, const FoundRow &row);
+/* Moves these counters, and those of pending rows, to the search's SearchStats. */
+void publish_counters(IndexSearch *search, SearchCounters &counters);
 
 } /* namespace vecext::hnsw */

@@ -7,7 +7,10 @@
 
 #include "hnsw/search/measure.h"
 
-#include "pg/read_ahead.h"
+extern "C" {
+#include "access/heaptoast.h"
+}
+
 #include "vecext/hnsw/rounded_value.h"
 
 namespace vecext::hnsw {
@@ -43,16 +46,6 @@ float bound_of_rounded(const IndexReader &reader, const PreparedQuery &query, fl
 	}
 }
 
-pg::ToastValues *toast_values(TableValues &table)
-{
-	if (table.toast == nullptr) {
-		MemoryContext caller = MemoryContextSwitchTo(table.context);
-		table.toast = pg::open_toast_values();
-		MemoryContextSwitchTo(caller);
-	}
-	return table.toast;
-}
-
 IndexDistance measure_last_value(const IndexReader &reader, const PreparedQuery &query, const Value &value)
 {
 	const float error = reader.graph.rounding_error();
@@ -83,16 +76,6 @@ IndexDistance index_distance(const PreparedQuery &query, float distance, float n
 	return std::isfinite(margin) ? IndexDistance{distance - margin, 2 * margin} : IndexDistance{distance, 0};
 }
 
-pages::HeapValues *heap_values(const IndexReader &reader, TableValues &table)
-{
-	if (table.values == nullptr) {
-		MemoryContext caller = MemoryContextSwitchTo(table.context);
-		table.values = pages::open_heap_values(table.heap, reader.index, table.snapshot);
-		MemoryContextSwitchTo(caller);
-	}
-	return table.values;
-}
-
 float distance_bound(const IndexReader &reader, const PreparedQuery &query, float distance, const void *value)
 {
 	if (query.examples != nullptr && reader.handle->compact())
@@ -106,29 +89,26 @@ float distance_bound(const IndexReader &reader, const PreparedQuery &query, floa
 	return distance - rounding - query.by_operator.margin - kNodeCodeDeviations * query.coder.error(value, distance);
 }
 
-bool distance_of_datum(TableValues &table, const PreparedQuery &query, Datum value, double *distance)
+double distance_of_value(const IndexSearch *search, Datum value)
 {
-	const Datum plain = detoasted(toast_values(table), value);
-	if (query.by_operator.decides()) {
-		*distance = query.by_operator.of_value(plain);
-		return !std::isnan(*distance);
-	}
-	const Value exact = value_from_datum(query.heap_format, plain).value;
-	if (query.examples != nullptr) {
-		*distance = query.examples->heap(exact);
-		return static_cast<Metric>(query.heap_format.metric) != Metric::kCosine || exact.norm > 0;
-	}
-	*distance = query.heap_distance(query.heap_value, exact);
-	return !std::isnan(*distance);
+	const PreparedQuery &query = search->query;
+	if (query.by_operator.decides())
+		return query.by_operator.of_value(value);
+	const Value exact = value_from_datum(query.heap_format, value).value;
+	if (query.examples == nullptr)
+		return query.heap_distance(query.heap_value, exact);
+	if (static_cast<Metric>(query.heap_format.metric) == Metric::kCosine && !(exact.norm > 0))
+		return std::numeric_limits<double>::quiet_NaN();
+	return query.examples->heap(exact);
 }
 
-bool measure_node(IndexReader &reader, const PreparedQuery &query, uint32 node, NodeHeader *header,
-				  IndexDistance *distance)
+bool measure_node(IndexSearch *search, uint32 node, NodeHeader *header, IndexDistance *distance)
 {
+	IndexReader &reader = search->reader;
 	const bool apart = reader.handle->format.values_apart();
 	bool has_rows = false;
 	const auto measure = [&](const void *value) {
-		*distance = measure_last_value(reader, query, {value, header->norm});
+		*distance = measure_last_value(reader, search->query, {value, header->norm});
 	};
 	reader.graph.visit(node, [&](ConstNodeRecord record) {
 		*header = record.header();
@@ -139,52 +119,74 @@ bool measure_node(IndexReader &reader, const PreparedQuery &query, uint32 node, 
 	return has_rows && (!apart || reader.graph.visit_value(*header, measure));
 }
 
-bool distance_of_node(IndexReader &reader, const PreparedQuery &query, uint32 node, const RowId &row,
-					  IndexDistance *distance)
+bool distance_in_index(IndexSearch *search, const FoundRow &row, IndexDistance *distance)
 {
-	NodeHeader header = {};
-	return node != kNoNode && measure_node(reader, query, node, &header, distance) &&
-		   std::count(header.rows, header.rows + header.row_count, row) > 0;
-}
-
-void read_exact_ahead(const IndexReader &reader, TableValues &table, const PreparedQuery &query,
-					  std::span<const FoundRow> rows)
-{
-	if (query.rescore == RescoreFrom::kTable) {
-		ItemPointerData tids[pages::kMostRowsAhead];
-		std::ranges::transform(rows, tids, [](const FoundRow &row) { return tid_of(row.row); });
-		pages::read_rows_ahead(heap_values(reader, table), {tids, rows.size()});
-		return;
-	}
-	BlockNumber blocks[pages::kMostRowsAhead];
-	uint32 count = 0;
-	for (const FoundRow &row : rows)
-		if (row.value.block != InvalidBlockNumber)
-			blocks[count++] = row.value.block;
-	pg::read_ahead(reader.index, {blocks, count}, nullptr);
-}
-
-bool distance_in_table(const IndexReader &reader, TableValues &table, const PreparedQuery &query, const RowId &row,
-					   double *distance)
-{
-	Datum datum;
-	if (!pages::fetch_heap_value(heap_values(reader, table), tid_of(row), &datum))
-		return false;
-	MemoryContext caller = MemoryContextSwitchTo(heap_value_context(table.values));
-	const bool measured = distance_of_datum(table, query, datum, distance);
-	MemoryContextSwitchTo(caller);
-	return measured;
-}
-
-bool exact_distance(IndexReader &reader, TableValues &table, const PreparedQuery &query, const FoundRow &row,
-					IndexDistance *distance)
-{
-	distance->doubt = 0;
-	if (query.rescore == RescoreFrom::kTable)
-		return distance_in_table(reader, table, query, row.row, &distance->least);
-	return reader.graph.visit_value(row.value, [&](const void *value) {
-		*distance = measure_last_value(reader, query, {value, row.norm});
+	return search->reader.graph.visit_value(row.place, [&](const void *value) {
+		*distance = measure_last_value(search->reader, search->query, {value, row.norm});
 	});
+}
+
+candidates::Distance distance_in_table(const IndexSearch *search, const ItemPointerData &tid, FmgrInfo *by_operator)
+{
+	candidates::Table &table = *search->table;
+	const NullableDatum value = table.value_of(tid);
+	if (value.isnull)
+		return table.order.of_null();
+	MemoryContext caller = MemoryContextSwitchTo(table.value_context);
+	const double distance = by_operator != nullptr
+								? DatumGetFloat8(FunctionCall2(by_operator, value.value, search->given.value.value))
+								: distance_of_value(search, value.value);
+	MemoryContextSwitchTo(caller);
+	return table.order.of(distance);
+}
+
+bool measure_in_table(const IndexSearch *search, candidates::Candidate &candidate, FmgrInfo *by_operator)
+{
+	candidate.set_exact(distance_in_table(search, candidate.tid, by_operator));
+	return candidate.rank == candidates::DistanceRank::kNumber;
+}
+
+/* The graph and the operators use the same kernels, but the graph takes no root. Its cosine has another form,
+ * and narrowed vectors are not the rows' own. */
+bool measures_like_operator(const IndexReader &reader)
+{
+	const IndexHandle &handle = *reader.handle;
+	const bool dense = handle.element() == ElementType::kFloat32 || handle.element() == ElementType::kFloat16;
+	return dense && handle.metric() != Metric::kCosine && !reader.by_examples && !handle.format.narrowed();
+}
+
+bool has_toasted_values(const IndexReader &reader)
+{
+	return reader.handle->value_bytes(nullptr) > TOAST_TUPLE_THRESHOLD;
+}
+
+float graph_distance(const IndexSearch *search, double distance)
+{
+	constexpr double kSlack = 1e-5;
+	if (std::isinf(distance))
+		return static_cast<float>(distance);
+	if (search->reader.by_cosine)
+		return static_cast<float>(distance - 1 + kUnitTolerance);
+	const Metric metric = search->reader.handle->metric();
+	if (metric == Metric::kL2)
+		distance = distance < 0 ? -1 : distance * distance;
+	if (metric == Metric::kCosine)
+		distance = 2 * distance + kSlack;
+	return static_cast<float>(distance + kSlack * std::fabs(distance));
+}
+
+bool operator_result(const IndexSearch *search, double measured, bool is_from_table, double *distance)
+{
+	const PreparedQuery &query = search->query;
+	if (!measures_like_operator(search->reader) || !(is_from_table || query.rescore == RescoreFrom::kNothing) ||
+		search->given.value.isnull || !std::isfinite(measured))
+		return false;
+	if (search->reader.by_cosine) {
+		*distance = 1 + measured;
+		return query.by_operator.decides() && (is_from_table || recall_cosine_distance(query, measured, distance));
+	}
+	*distance = search->reader.handle->metric() == Metric::kL2 ? std::sqrt(measured) : measured;
+	return true;
 }
 
 } /* namespace vecext::hnsw */

@@ -114,7 +114,7 @@ void prepare_examples(const IndexReader &reader, PreparedQuery &query, Datum dat
 bool may_skip_rescoring(const IndexReader &reader)
 {
 	const FormatOptions options = options_of(reader.index).format;
-	return !reader.handle->format.is_default_compact() ||
+	return !reader.handle->format.relies_on_copy() ||
 		   (options.asks_for_codes() && options.exact != ExactOption::kInt16);
 }
 
@@ -133,19 +133,18 @@ RescoreFrom rescore_from(const IndexReader &reader)
 	return format.compact ? RescoreFrom::kIndex : RescoreFrom::kNothing;
 }
 
-void prepare_distances(IndexReader &reader, PreparedQuery &query, const MetaPage &meta, Datum datum, bool is_null)
+void prepare_distances(const IndexReader &reader, PreparedQuery &query, NullableDatum given)
 {
-	hold_handle(reader, meta);
 	query.core.distance = reader.handle->distance();
 	query.rescore = rescore_from(reader);
 	query.core.estimator = {};
 	query.core.examples = nullptr;
 	query.examples = nullptr;
 	query.by_operator = {};
-	if (reader.by_examples && !is_null)
-		prepare_examples(reader, query, datum);
+	if (reader.by_examples && !given.isnull)
+		prepare_examples(reader, query, given.value);
 	else
-		prepare_vector(reader, query, datum, is_null);
+		prepare_vector(reader, query, given.value, given.isnull);
 }
 
 void prepare_estimates(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta)

@@ -35,8 +35,8 @@ struct PreparedQuery {
 /* What hnsw.rescore means for the index. */
 RescoreFrom rescore_from(const IndexReader &reader);
 
-/* Sets the query for distance_of_datum() alone. */
-void prepare_distances(IndexReader &reader, PreparedQuery &query, const MetaPage &meta, Datum datum, bool is_null);
+/* Sets the query for distance_of_value() alone. */
+void prepare_distances(const IndexReader &reader, PreparedQuery &query, NullableDatum given);
 
 /* After prepare_distances(): readies the query for the copy, and for the codes of edges and pending rows. */
 void prepare_estimates(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta);

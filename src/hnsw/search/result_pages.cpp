@@ -22,7 +22,7 @@ void touch_block(const pg::RecentBuffers *recent, BlockNumber block)
 
 } /* namespace */
 
-void announce_node_pages(IndexReader &reader, std::span<const uint32> nodes)
+void prefetch_node_pages(IndexReader &reader, std::span<const uint32> nodes)
 {
 	const pg::RecentBuffers *recent = pg::recent_buffers(reader.index);
 	for (const uint32 node : nodes)
@@ -30,15 +30,15 @@ void announce_node_pages(IndexReader &reader, std::span<const uint32> nodes)
 	reader.graph.prefetch_scored(nodes.data(), nodes.size());
 }
 
-void announce_value_pages(IndexReader &reader, std::span<const FoundRow> rows)
+void prefetch_value_pages(IndexReader &reader, std::span<const FoundRow> rows)
 {
 	const pg::RecentBuffers *recent = pg::recent_buffers(reader.index);
 	for (const FoundRow &row : rows)
-		touch_block(recent, row.value.block);
+		touch_block(recent, row.place.block);
 	NodeHeader header = {};
 	for (const FoundRow &row : rows) {
-		header.value_block = row.value.block;
-		header.value_item = row.value.item;
+		header.value_block = row.place.block;
+		header.value_item = row.place.item;
 		reader.graph.prefetch_value(header);
 	}
 }

@@ -13,9 +13,9 @@
 namespace vecext::hnsw {
 
 /* Their headers, and their values or codes. */
-void announce_node_pages(IndexReader &reader, std::span<const uint32> nodes);
+void prefetch_node_pages(IndexReader &reader, std::span<const uint32> nodes);
 
 /* The values that the index stores apart for these rows. */
-void announce_value_pages(IndexReader &reader, std::span<const FoundRow> rows);
+void prefetch_value_pages(IndexReader &reader, std::span<const FoundRow> rows);
 
 } /* namespace vecext::hnsw */

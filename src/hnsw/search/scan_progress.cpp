@@ -44,9 +44,9 @@ uint32 nodes_for_vector(const ScanProgress &progress)
 
 } /* namespace */
 
-uint32 promised_ef(const ScanWants &wants)
+uint32 promised_ef(const ScanRequest &wants)
 {
-	return Min(wants.ef, Max(static_cast<uint32>(hnsw_ef_search), wants.rows));
+	return Min(wants.ef, Max(static_cast<uint32>(hnsw_ef_search), wants.k));
 }
 
 /* Fitted with `bench/run life-SET`. */
@@ -54,7 +54,7 @@ float beam_growth(const MetaPage &meta)
 {
 	constexpr float kFromNodes = 100000, kPerDoubling = 0.35F;
 	const float times = static_cast<float>(meta.state.node_count) / kFromNodes;
-	return meta.format.is_default_compact() && times > 1 ? 1 + kPerDoubling * std::log2(times) : 1;
+	return meta.format.relies_on_copy() && times > 1 ? 1 + kPerDoubling * std::log2(times) : 1;
 }
 
 uint32 beam_width(const PreparedQuery &query, const ScanProgress &progress, uint32 entries)
@@ -69,11 +69,10 @@ void stretch_beam(LayerSearch &layer, const PreparedQuery &query, const ScanProg
 {
 	if (!layer.coded || query.examples != nullptr)
 		return;
-	/* The very best estimates are outliers, and say little about where the nearest rows end. */
-	constexpr uint32 kFewestRows = 10, kMostPerEf = 5;
+	constexpr uint32 kMostPerEf = 5;
 	constexpr float kErrors = 2;
 	const uint32 ef = promised_ef(progress.wants);
-	const uint32 rows = progress.wants.rows > 0 ? Max(progress.wants.rows, kFewestRows) : ef;
+	const uint32 rows = progress.wants.k > 0 ? Max(progress.wants.k, kLeastRank) : ef;
 	layer.stretch = {.nearest = Min(rows, ef), .most = ef * kMostPerEf, .errors = kErrors};
 }
 

@@ -4,35 +4,33 @@
  */
 #pragma once
 
-#include <limits>
-
 #include "hnsw/search/prepared_query.h"
+#include "hnsw/search/sources.h"
 
 namespace vecext::hnsw {
 
-/* Nodes looked at for each row that is returned in strict order, once a search has to go on. */
-constexpr uint32 kAheadStrict = 4;
+/* The very best scores are outliers, and say little about where the nearest rows end. */
+constexpr uint32 kLeastRank = 10;
 
 struct ScanProgress {
-	ScanWants wants;
-	XLogRecPtr begun;            /* see position_for_marks() */
-	bool exhausted;              /* no way leads on in the graph */
-	bool pending_complete;       /* all pending rows were found */
-	uint64 looked;               /* nodes that the beams had room for */
-	uint64 returned, returnable; /* rows; the latter before the search goes on */
-	uint64 tuples_visited;
+	ScanRequest wants;
+	uint64 looked;          /* nodes that the beams of an iterative scan had room for */
+	bool exhausted = false; /* no edge leads that scan on */
+	uint64 tuples_visited = 0;
+	uint32 beams = 0;    /* that have walked pages from the top */
 	uint32 widening = 1; /* of the beam on pages */
 	float growth = 1;    /* of the same beam, by beam_growth() */
-	bool screens;        /* that beam passes over far nodes (LayerSearch::screen_margin) */
-	/* Rows beyond it wait for the next round in the copy. */
-	float horizon = std::numeric_limits<float>::infinity();
-	/* Of the row returned last; the caller's to set. */
-	double last_distance = -std::numeric_limits<double>::infinity();
 };
+
+/* See ScanRequest::k. */
+inline bool is_resumable(const ScanRequest &wants)
+{
+	return wants.k > 0 && wants.iteration == IterativeScan::kOff && !wants.everything;
+}
 
 /* The ef whose recall in pgvector a scan is to reach. What a caller adds for a filter or for
  * probes is generous already. */
-uint32 promised_ef(const ScanWants &wants);
+uint32 promised_ef(const ScanRequest &wants);
 
 /* A beam of one width finds less in a larger graph. For the default format, this factor makes up for that. */
 float beam_growth(const MetaPage &meta);

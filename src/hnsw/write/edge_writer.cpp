@@ -184,7 +184,7 @@ bool EdgeWriter::is_full(uint32 id, uint32 to, bool *present)
  * formats with codes; when nothing gives way. */
 bool EdgeWriter::choose_anew(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *taken)
 {
-	if (!handle_->coded() && !handle_->format.is_default_compact())
+	if (!handle_->coded() && !handle_->format.relies_on_copy())
 		return false;
 	FoundNode *nodes;
 	const uint32 count = load_list(from, to, &nodes);

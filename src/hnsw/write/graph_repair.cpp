@@ -209,7 +209,7 @@ void add_from_around(Repair &repair)
 		collect_around(repair, repair.lost[i], &around);
 	std::sort(around.begin(), around.end(),
 			  [](const Candidate &a, const Candidate &b) { return a.distance < b.distance; });
-	const bool is_unranked = repair.handle().format.is_default_compact() && !search.is_rough();
+	const bool is_unranked = repair.handle().format.relies_on_copy() && !search.is_rough();
 	const uint32 most = is_unranked ? around.size() : read * kCandidatesPerLost;
 	ArenaVector<FoundNode> nodes;
 	nodes.init(search.memory(), 64);

@@ -228,7 +228,7 @@ uint32 rows_to_learn_from(const MetaPage &meta)
 	if (meta.format.compact == 0)
 		return 0;
 	const bool is_rabitq = static_cast<QuantizerKind>(meta.codes.kind) == QuantizerKind::kRabitq;
-	return meta.format.is_default_compact() && is_rabitq ? 1 : kFewestRowsToLearnFrom;
+	return meta.format.relies_on_copy() && is_rabitq ? 1 : kFewestRowsToLearnFrom;
 }
 
 /* Pending rows hold their vectors, and the file keeps that room. That would be most of a small index without

@@ -24,6 +24,12 @@ static_assert(std::is_trivially_destructible_v<CandidateStream>);
 
 constexpr auto kHasGreaterBound = [](const Candidate &a, const Candidate &b) { return b.bound < a.bound; };
 
+candidates::Distance bound_in_order(bool is_null, bool has_bounds, double bound)
+{
+	return is_null ? candidates::kLastDistance
+				   : candidates::NullOrder{}.of(has_bounds ? bound : -candidates::kInfinity);
+}
+
 HTAB *create_address_set(MemoryContext context)
 {
 	HASHCTL control = {};
@@ -45,10 +51,10 @@ void kill_candidate(Relation index, const Candidate &candidate)
 }
 
 CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, NullableDatum query, const Datum *operand,
-									   bool hides_rows)
+									   candidates::SearchStats &stats, bool hides_rows)
 {
 	check_search_snapshot(snapshot);
-	auto *stream = new (palloc(sizeof(CandidateStream))) CandidateStream(index, snapshot, query);
+	auto *stream = new (palloc(sizeof(CandidateStream))) CandidateStream(index, snapshot, query, stats);
 	if (operand != nullptr)
 		stream->restrict_to(*operand, hides_rows);
 	retry_after_merges(index, stream->meta_, stream->open_segments(), [stream] { return stream->open_segments(); });
@@ -56,8 +62,8 @@ CandidateStream *CandidateStream::open(Relation index, Snapshot snapshot, Nullab
 }
 
 /* The snapshot sees no row that comes later, so has_bounds_ outlasts restarts. */
-CandidateStream::CandidateStream(Relation index, Snapshot snapshot, NullableDatum query)
-	: index_(index), snapshot_(snapshot), query_(index, query), meta_(read_meta(index)),
+CandidateStream::CandidateStream(Relation index, Snapshot snapshot, NullableDatum query, candidates::SearchStats &stats)
+	: index_(index), snapshot_(snapshot), stats_(stats), query_(index, query), meta_(read_meta(index)),
 	  has_bounds_(query_.has_bounds(meta_))
 {
 	context_ = AllocSetContextCreate(CurrentMemoryContext, "inverted search", ALLOCSET_DEFAULT_SIZES);
@@ -79,7 +85,6 @@ void CandidateStream::restrict_to(Datum operand, bool hides_rows)
 
 Status CandidateStream::open_segments()
 {
-	counters_ = counters();
 	MemoryContextReset(context_);
 	const Arena arena = pg::context_arena(context_);
 	auto *reader = new (arena.allocate<SegmentReader>(1)) SegmentReader(index_, meta_);
@@ -134,7 +139,7 @@ Status CandidateStream::score_pending()
 	pending_null_ = pending_nan_ = false;
 	MemoryContext caller = MemoryContextSwitchTo(context_);
 	PendingReader reader(index_, meta_);
-	for (PendingRow row = {}; reader.next(&row); counters_.pending_rows++) {
+	for (PendingRow row = {}; reader.next(&row); stats_.pending_rows++) {
 		CHECK_FOR_INTERRUPTS();
 		if ((options_.include_killed ? !row.entry.is_removed() : row.entry.is_live()) && accepts(row.entry.row()))
 			add_pending(row);
@@ -157,8 +162,8 @@ void CandidateStream::add_pending(const PendingRow &row)
 	pending_null_ |= is_null;
 	pending_nan_ |= std::isnan(comparison.distance);
 	const bool is_exact = is_null || (has_bounds_ && query_.is_estimate_exact());
-	const Distance bound = is_null || has_bounds_ ? Distance{comparison.distance, is_null} : kLeastDistance;
-	if (options_.max_distance == kInfinity || !(Distance{options_.max_distance} < bound))
+	const candidates::Distance bound = bound_in_order(is_null, has_bounds_, comparison.distance);
+	if (options_.max_distance >= bound.value)
 		pending_.push_back({bound, row.entry.row(), is_exact, true, row.place.number, row.place.block, row.place.offset,
 							verdict == postings::Verdict::kYes});
 }
@@ -166,7 +171,10 @@ void CandidateStream::add_pending(const PendingRow &row)
 const Status &CandidateStream::read_document()
 {
 	postings::Candidate found = {};
-	if (!search_->next(&found)) {
+	const uint64 passes = search_->counters().passes;
+	const bool has_next = search_->next(&found);
+	stats_.postings += (search_->counters().passes - passes) * search_->postings();
+	if (!has_next) {
 		state_ = Document::kEnd;
 		return search_->status();
 	}
@@ -174,7 +182,7 @@ const Status &CandidateStream::read_document()
 	const bool is_nan = has_bounds_ && query_.is_empty() && meta_.similarity == postings::Similarity::kCosine;
 	if (is_nan)
 		found.bound = std::numeric_limits<double>::quiet_NaN();
-	const Distance bound = is_null || has_bounds_ ? Distance{found.bound, is_null} : kLeastDistance;
+	const candidates::Distance bound = bound_in_order(is_null, has_bounds_, found.bound);
 	const bool is_match = operand_ == OverlapOperand::kAllTerms ? found.is_exact : found.is_match;
 	document_ = {bound,          found.row,     is_null || is_nan || (has_bounds_ && found.is_exact),
 				 false,          found.segment, found.map_block,
@@ -277,12 +285,10 @@ double CandidateStream::measuring_cost() const
 	return kVector + kToken * tokens / texts;
 }
 
-StreamCounters CandidateStream::counters() const
+Comparison CandidateStream::measure(Datum value) const
 {
-	StreamCounters sums = counters_;
-	if (search_ != nullptr)
-		sums.postings += search_->counters().passes * search_->postings();
-	return sums;
+	stats_.distances++;
+	return query_.measure(value);
 }
 
 } /* namespace vecext::inverted */

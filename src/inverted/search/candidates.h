@@ -3,15 +3,15 @@
  *
  * The stream merges the pending rows with the documents of the segments.
  * It returns each row once, with the bound of its best entry, and does
- * not look at the table. nearest_rows.h makes the exact order of it.
+ * not look at the table. postings_source.h connects it to a search.
  *
  * It holds no lock and no pin between calls, so merges may replace what it reads. It then starts
  * again from the new metapage and skips the rows that it has returned. That takes 8 bytes for each.
  */
 #pragma once
 
+#include "candidates/source.h"
 #include "inverted/pages/pending.h"
-#include "inverted/search/distance.h"
 #include "inverted/search/matching_rows.h"
 #include "inverted/search/search_query.h"
 
@@ -22,7 +22,7 @@ extern "C" {
 namespace vecext::inverted {
 
 struct Candidate {
-	Distance bound;
+	candidates::Distance bound;
 	postings::Row row; /* the head of a HOT chain */
 	bool is_exact;     /* the bound is the distance */
 	bool is_pending;
@@ -36,10 +36,6 @@ struct Candidate {
 /* Tells later scans that the row is dead to everyone. */
 void kill_candidate(Relation index, const Candidate &candidate);
 
-struct StreamCounters {
-	uint64 postings, pending_rows;
-};
-
 /* An error may jump over it. */
 class CandidateStream {
 public:
@@ -49,7 +45,7 @@ public:
 	 * `hides_rows`, it does so only where the owner shares the index: the buffers that a prefix reads would spell
 	 * out hidden words. */
 	static CandidateStream *open(Relation index, Snapshot snapshot, NullableDatum query, const Datum *operand,
-								 bool hides_rows = false);
+								 candidates::SearchStats &stats, bool hides_rows = false);
 	OverlapOperand operand() const { return operand_; }
 
 	/* See SearchQuery::has_bounds(). If it is false, all bounds are then the least. */
@@ -71,12 +67,14 @@ public:
 	const Candidate *peek();
 	Candidate take();
 
-	const SearchQuery &query() const { return query_; }
+	/* Of a detoasted value. It allocates in the current context. */
+	Comparison measure(Datum value) const;
+
+	Relation index() const { return index_; }
 	postings::Similarity similarity() const { return meta_.similarity; }
-	StreamCounters counters() const;
 
 private:
-	CandidateStream(Relation index, Snapshot snapshot, NullableDatum query);
+	CandidateStream(Relation index, Snapshot snapshot, NullableDatum query, candidates::SearchStats &stats);
 
 	void restrict_to(Datum operand, bool hides_rows);
 	Status open_segments();
@@ -93,6 +91,7 @@ private:
 
 	Relation index_;
 	Snapshot snapshot_;
+	candidates::SearchStats &stats_;
 	SearchQuery query_;
 	MetaPage meta_;
 	bool has_bounds_;
@@ -101,7 +100,6 @@ private:
 	const postings::Condition *condition_ = nullptr;
 	MatchingRows *matches_ = nullptr;
 	postings::SearchOptions options_;
-	StreamCounters counters_ = {}; /* without the passes of search_ */
 
 	ArenaVector<uint64> taken_;
 	HTAB *taken_set_ = nullptr; /* the same addresses, if the query repeats_rows() */

@@ -18,7 +18,7 @@ extern "C" {
 
 namespace vecext::inverted {
 
-static_assert(std::is_trivially_destructible_v<MaxSimSearch>);
+using candidates::kInfinity;
 
 namespace {
 
@@ -45,7 +45,7 @@ public:
 
 	bool may_pass(postings::Row row) override
 	{
-		return search_->table_->may_pass(row) && !std::ranges::binary_search(search_->taken_, address_of(row));
+		return search_->table_->may_pass(tid_of(row)) && !std::ranges::binary_search(search_->taken_, address_of(row));
 	}
 
 	bool passes(postings::Row row, postings::Block map_block, uint32_t map_slot) override
@@ -64,24 +64,22 @@ public:
 private:
 	template <class Kill> bool passes_or(postings::Row row, Kill kill)
 	{
-		bool all_dead = false;
-		const bool passed = search_->table_->passes(row, &all_dead);
-		if (all_dead && !include_killed)
+		const candidates::Verdict verdict = search_->table_->test(tid_of(row), false);
+		if (verdict == candidates::Verdict::kDead && !include_killed)
 			kill();
-		return passed;
+		return verdict == candidates::Verdict::kPasses;
 	}
 
 	const MaxSimSearch *search_;
 	uint64 segment_ = 0;
 };
 
-MaxSimSearch::MaxSimSearch(Relation index, Snapshot snapshot, NullableDatum query, const MaxSimOptions &options,
-						   MaxSimTable &table, MaxSimCounters &counters)
-	: index_(index), snapshot_(snapshot), options_(options), table_(&table), counters_(&counters),
+MaxSimSearch::MaxSimSearch(Relation index, NullableDatum query, const MaxSimOptions &options, candidates::Table &table,
+						   candidates::SearchStats &stats)
+	: index_(index), options_(options), table_(&table), stats_(&stats),
 	  work_context_(AllocSetContextCreate(CurrentMemoryContext, "inverted search", ALLOCSET_DEFAULT_SIZES))
 {
-	check_search_snapshot(snapshot);
-	const Arena arena = pg::context_arena(CurrentMemoryContext);
+	check_search_snapshot(table.snapshot);
 	taken_.init(arena, 0);
 	list_.documents.init(arena, 0);
 	measured_.init(arena, 0);
@@ -94,36 +92,29 @@ MaxSimSearch::MaxSimSearch(Relation index, Snapshot snapshot, NullableDatum quer
 	coded_ = multivector::CodedQuery::create(arena, rows, similarity, types::check_for_interrupts);
 }
 
-bool MaxSimSearch::next(MaxSimRow *row)
-{
-	if (left_ == 0 || (measured_.empty() && !list_.is_complete))
-		begin_batch();
-	pg::check_snapshot_age(index_, kMetaBlock, snapshot_);
-	if (measured_.empty())
-		return false;
-	*row = measured_.back();
-	measured_.pop_back();
-	left_--;
-	taken_.push_back(address_of(row->head));
-	return true;
-}
-
 /* Batches grow fourfold, so the earlier ones cost little beside the last. */
-void MaxSimSearch::begin_batch()
+candidates::BatchEnd MaxSimSearch::next_batch(const candidates::Demand &, ArenaVector<candidates::Candidate> &batch)
 {
-	left_ = std::max(options_.wanted, uint64{3} * taken_.size());
-	counters_->batches++;
+	const uint64 k = std::max(options_.wanted, uint64{3} * taken_.size());
+	stats_->searches++;
 	if (!list_.is_complete) {
 		std::sort(taken_.begin(), taken_.end());
 		MetaPage meta = read_meta(index_);
-		const auto list = [&] { return list_candidates(meta, left_); };
+		const auto list = [&] { return list_candidates(meta, k); };
 		retry_after_merges(index_, meta, list(), list);
 		std::ranges::sort(list_.documents, std::greater<>(), &multivector::ListedDocument::estimate);
 		unmeasured_ = 0;
 		measured_.clear();
 	}
-	measure_nearest();
-	std::sort(measured_.begin(), measured_.end(), [](const MaxSimRow &a, const MaxSimRow &b) { return b < a; });
+	measure_nearest(k);
+	pg::check_snapshot_age(index_, kMetaBlock, table_->snapshot);
+	std::ranges::sort(measured_, [](const auto &a, const auto &b) { return b.lower_bound() < a.lower_bound(); });
+	const bool is_last = measured_.empty() || (list_.is_complete && measured_.size() < k);
+	for (uint64 i = 0; i < k && !measured_.empty(); i++, measured_.pop_back()) {
+		batch.push_back(measured_.back());
+		taken_.push_back(address_of(row_of(measured_.back().tid)));
+	}
+	return {.stop = is_last ? candidates::Stop::kComplete : candidates::Stop::kNone};
 }
 
 /* Each segment has its own centroids, so their scores do not compare. A small segment gets more than
@@ -145,13 +136,13 @@ Status MaxSimSearch::list_candidates(const MetaPage &meta, uint64 wanted)
 		const double share = options_.few_pass ? 1 : std::sqrt((live_points(segment) + 1) / points);
 		const uint64 quota = std::max(static_cast<uint64>(std::ceil(candidates * share)), 2 * wanted);
 		test.enter(segment);
-		status = multivector::shortlist_segment(pg::context_arena(work_context_), reader, segment,
-												{coded_, quota, wanted, options_.nulls_first, test.include_killed},
-												test, list_);
+		status = multivector::shortlist_segment(
+			pg::context_arena(work_context_), reader, segment,
+			{coded_, quota, wanted, options_.order.nulls_first, test.include_killed}, test, list_);
 		MemoryContextReset(work_context_);
 	}
-	counters_->sets += list_.sets_scored;
-	counters_->codes += list_.codes_compared;
+	stats_->centroid_sets += list_.sets_scored;
+	stats_->codes += list_.codes_compared;
 	return status;
 }
 
@@ -160,8 +151,8 @@ Status MaxSimSearch::list_pending_rows(const MetaPage &meta, Test &test)
 	MemoryContext caller = MemoryContextSwitchTo(work_context_);
 	PendingReader reader(index_, meta);
 	MemoryContextSwitchTo(caller);
-	const auto null_estimate = static_cast<float>(options_.nulls_first ? kInfinity : -kInfinity);
-	for (PendingRow row = {}; reader.next(&row); counters_->pending_rows++) {
+	const auto null_estimate = static_cast<float>(options_.order.nulls_first ? kInfinity : -kInfinity);
+	for (PendingRow row = {}; reader.next(&row); stats_->pending_rows++) {
 		CHECK_FOR_INTERRUPTS();
 		if (!test.passes(row))
 			continue;
@@ -176,15 +167,15 @@ Status MaxSimSearch::list_pending_rows(const MetaPage &meta, Test &test)
 	return reader.status();
 }
 
-/* Measures until the nearest left_ rows are known. */
-void MaxSimSearch::measure_nearest()
+/* Measures until the nearest k rows are known. */
+void MaxSimSearch::measure_nearest(uint64 k)
 {
-	ArenaVector<MaxSimRow> nearest; /* a heap with the farthest on top */
+	ArenaVector<candidates::Distance> nearest; /* a heap with the farthest on top */
 	nearest.init(pg::context_arena(work_context_), 0);
-	const auto offer = [&](const MaxSimRow &row) {
-		nearest.push_back(row);
+	const auto offer = [&](const candidates::Candidate &row) {
+		nearest.push_back(row.lower_bound());
 		std::push_heap(nearest.begin(), nearest.end());
-		if (nearest.size() > left_) {
+		if (nearest.size() > k) {
 			std::pop_heap(nearest.begin(), nearest.end());
 			nearest.pop_back();
 		}
@@ -193,41 +184,39 @@ void MaxSimSearch::measure_nearest()
 	for (; unmeasured_ < list_.documents.size(); unmeasured_++) {
 		CHECK_FOR_INTERRUPTS();
 		const multivector::ListedDocument &listed = list_.documents[unmeasured_];
-		if (nearest.size() == left_ && !(nearest_possible(listed) < nearest[0]))
+		if (nearest.size() == k && !(nearest_possible(listed) < nearest[0]))
 			break;
-		measured_.push_back(measure(listed));
+		measured_.push_back(candidates::Candidate{.tid = tid_of(listed.row), .has_passed = true});
+		measured_.back().set_exact(measure(listed));
 		offer(measured_.back());
 	}
 	MemoryContextReset(work_context_);
 }
 
-MaxSimRow MaxSimSearch::measure(const multivector::ListedDocument &listed)
+candidates::Distance MaxSimSearch::measure(const multivector::ListedDocument &listed)
 {
-	MaxSimRow row = {null_rank(), 0, {}, listed.row};
-	const NullableDatum value = table_->fetch(listed.row, &row.tid);
+	const NullableDatum value = table_->value_of(tid_of(listed.row));
 	if (value.isnull || exact_ == nullptr)
-		return row;
+		return options_.order.of_null();
 	const double distance = types::multivec_distance(types::multivec_from(value.value)->view(), *exact_);
-	counters_->distances++;
+	stats_->distances++;
 	if (std::isfinite(distance + listed.estimate) && (errors_ == 0 || listed.estimate != last_estimate_)) {
 		last_estimate_ = listed.estimate;
 		errors_++;
 		least_error_ = std::min(least_error_, distance + listed.estimate);
 		greatest_error_ = std::max(greatest_error_, distance + listed.estimate);
 	}
-	if (std::isnan(distance))
-		return {static_cast<int8>(options_.nan_first ? -1 : 1), 0, row.tid, row.head};
-	return {0, distance, row.tid, row.head};
+	return options_.order.of(distance);
 }
 
 /* Codes are coarse where rows differ little, and then more rows are measured. */
-MaxSimRow MaxSimSearch::nearest_possible(const multivector::ListedDocument &listed) const
+candidates::Distance MaxSimSearch::nearest_possible(const multivector::ListedDocument &listed) const
 {
 	constexpr uint64 kLeastErrors = 12;
 	if (listed.is_null || exact_ == nullptr)
-		return {null_rank(), 0, {}, {}};
+		return options_.order.of_null();
 	const double margin = (greatest_error_ - least_error_) / 2;
-	return {0, errors_ < kLeastErrors ? -kInfinity : least_error_ - margin - listed.estimate, {}, {}};
+	return {errors_ < kLeastErrors ? -kInfinity : least_error_ - margin - listed.estimate};
 }
 
 } /* namespace vecext::inverted */

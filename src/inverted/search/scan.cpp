@@ -1,19 +1,16 @@
 /*
  * scan.cpp: see scan.h.
- *
- * The scan measures rows itself. The executor could reorder them (xs_recheckorderby), but it would
- * copy each row, and compute distances of rows that the filter excludes, which can fail.
  */
 #include <algorithm>
 #include <new>
 
 #include "inverted/search/scan.h"
 
+#include "candidates/index_scan.h"
 #include "inverted/search/cost.h"
-#include "inverted/search/max_sim_scan.h"
-#include "inverted/search/nearest_rows.h"
+#include "inverted/search/max_sim_search.h"
+#include "inverted/search/postings_source.h"
 #include "inverted/search/retry.h"
-#include "pages/heap_values.h"
 #include "pg/snapshot_age.h"
 
 extern "C" {
@@ -25,22 +22,16 @@ namespace vecext::inverted {
 namespace {
 
 struct InvertedScan {
-	pages::HeapValues *table; /* null until the first search */
-	uint32 expected_rows;     /* 0: unknown */
-	MemoryContext context;    /* of the rest, until the next rescan */
-	MaxSimScan *max_sim;      /* of multivectors, in place of all that follows */
-	CandidateStream *stream;  /* null until a row is asked for */
-	NearestRows nearest;
-	bool has_unchecked;
-	Candidate unchecked;   /* returned last, and not known to be visible */
-	MatchingRows *matches; /* of a scan without an order, in place of the stream */
-	uint32 next_match;
+	candidates::OrderedScan ordered;
+	MemoryContext context = nullptr; /* of one query */
+	MatchingRows *matches = nullptr; /* of a scan without an order */
+	uint32 next_match = 0;
 };
 
 IndexScanDesc begin_inverted_scan(Relation index, int nkeys, int norderbys)
 {
 	IndexScanDesc scan = RelationGetIndexScan(index, nkeys, norderbys);
-	auto *state = static_cast<InvertedScan *>(palloc0(sizeof(InvertedScan)));
+	auto *state = candidates::create<InvertedScan>();
 	state->context = AllocSetContextCreate(CurrentMemoryContext, "inverted scan", ALLOCSET_DEFAULT_SIZES);
 	scan->opaque = state;
 	return scan;
@@ -56,9 +47,7 @@ void restart_inverted_scan(IndexScanDesc scan, ScanKey keys, int, ScanKey orderb
 	MemoryContextReset(state->context);
 	state->matches = nullptr;
 	state->next_match = 0;
-	state->max_sim = nullptr;
-	state->stream = nullptr;
-	state->has_unchecked = false;
+	state->ordered.rescan();
 }
 
 bool has_null_key(IndexScanDesc scan)
@@ -136,59 +125,20 @@ bool get_matching_tuple(IndexScanDesc scan, InvertedScan *state)
 	return true;
 }
 
-void open_stream(IndexScanDesc scan, InvertedScan *state)
-{
-	const NullableDatum query = {scan->orderByData->sk_argument, (scan->orderByData->sk_flags & SK_ISNULL) != 0};
-	state->stream = CandidateStream::open(scan->indexRelation, scan->xs_snapshot, query,
-										  scan->numberOfKeys > 0 ? &scan->keyData->sk_argument : nullptr);
-	state->stream->start({});
-	state->nearest.init(state->context);
-}
-
-void open_candidates(IndexScanDesc scan, InvertedScan *state)
+candidates::CandidateSource *open_source(IndexScanDesc scan, candidates::OrderedScan &table)
 {
 	if (scan->numberOfOrderBys != 1)
 		elog(ERROR, "cannot scan inverted index without exactly one order");
-	note_search(scan);
-	MemoryContext caller = MemoryContextSwitchTo(GetMemoryChunkContext(state));
-	if (state->table == nullptr)
-		state->table = pages::open_heap_values(scan->heapRelation, scan->indexRelation, scan->xs_snapshot);
-	MemoryContextSwitchTo(state->context);
-	if (opclass_traits(scan->indexRelation).kind == ValueKind::kMultivector)
-		state->max_sim = MaxSimScan::open(scan, state->table, state->expected_rows);
-	else
-		open_stream(scan, state);
-	MemoryContextSwitchTo(caller);
-}
-
-/* A row of other dimensions comes first. If it passes the filter, the operator raises its error. */
-Distance distance_to_query(const InvertedScan &state, Datum datum)
-{
-	MemoryContext caller = MemoryContextSwitchTo(pages::heap_value_context(state.table));
-	const Comparison comparison = state.stream->query().measure(datum);
-	MemoryContextSwitchTo(caller);
-	return {comparison.distance};
-}
-
-/* An invisible row is returned at once. The executor skips it, and tells whether it is dead to everyone. */
-bool next_in_order(InvertedScan *state, ItemPointerData *tid)
-{
-	while (state->nearest.needs_candidate(*state->stream)) {
-		CHECK_FOR_INTERRUPTS();
-		const Candidate candidate = state->stream->take();
-		*tid = tid_of(candidate.row);
-		Datum value = 0;
-		if (candidate.is_exact || !pages::fetch_heap_value(state->table, *tid, &value)) {
-			state->unchecked = candidate;
-			state->has_unchecked = true;
-			return true;
-		}
-		state->nearest.add({distance_to_query(*state, value), *tid});
+	Relation index = scan->indexRelation;
+	const NullableDatum query = table.begin(scan);
+	if (opclass_traits(index).kind == ValueKind::kMultivector) {
+		const MaxSimOptions options = {table.k > 0 ? table.k : kUsualMaxSimRows, {}, false};
+		return candidates::create<MaxSimSearch>(index, query, options, table, table.stats);
 	}
-	if (state->nearest.empty())
-		return false;
-	*tid = state->nearest.pop().tid;
-	return true;
+	const Datum *operand = scan->numberOfKeys > 0 ? &scan->keyData->sk_argument : nullptr;
+	CandidateStream *stream = CandidateStream::open(index, table.snapshot, query, operand, table.stats);
+	stream->start({});
+	return candidates::create<PostingsSource>(*stream, table, 1U, false);
 }
 
 bool get_inverted_tuple(IndexScanDesc scan, ScanDirection)
@@ -198,26 +148,18 @@ bool get_inverted_tuple(IndexScanDesc scan, ScanDirection)
 		return false;
 	if (scan->numberOfOrderBys == 0)
 		return get_matching_tuple(scan, state);
-	if (state->stream == nullptr && state->max_sim == nullptr)
-		open_candidates(scan, state);
-	else if (ItemPointerIsValid(&scan->xs_heaptid))
-		pg::check_snapshot_age(scan->heapRelation, ItemPointerGetBlockNumber(&scan->xs_heaptid), scan->xs_snapshot);
-	if (state->has_unchecked && scan->kill_prior_tuple)
-		kill_candidate(scan->indexRelation, state->unchecked);
-	state->has_unchecked = false;
-	scan->xs_recheck = scan->numberOfKeys > 0;
-	scan->xs_recheckorderby = false;
-	ItemPointerSetInvalid(&scan->xs_heaptid);
-	if (state->max_sim != nullptr)
-		return state->max_sim->next(&scan->xs_heaptid);
-	return next_in_order(state, &scan->xs_heaptid);
+	if (!state->ordered.has_begun()) {
+		MemoryContext caller = MemoryContextSwitchTo(state->context);
+		state->ordered.read_from(open_source(scan, state->ordered), candidates::LateRows::kDrop);
+		MemoryContextSwitchTo(caller);
+	}
+	return state->ordered.next();
 }
 
 void end_inverted_scan(IndexScanDesc scan)
 {
 	auto *state = static_cast<InvertedScan *>(scan->opaque);
-	if (state->table != nullptr)
-		pages::close_heap_values(state->table);
+	state->ordered.end();
 	MemoryContextDelete(state->context);
 	pfree(state);
 }
@@ -226,7 +168,7 @@ void end_inverted_scan(IndexScanDesc scan)
 
 void expect_rows(IndexScanDesc scan, uint32 rows)
 {
-	static_cast<InvertedScan *>(scan->opaque)->expected_rows = rows;
+	static_cast<InvertedScan *>(scan->opaque)->ordered.k = rows;
 }
 
 void set_scan_callbacks(IndexAmRoutine *routine)

@@ -9,7 +9,7 @@ extern "C" {
 #include "utils/datum.h"
 }
 
-#include "inverted/search/distance.h"
+#include "candidates/candidate.h"
 
 namespace vecext::inverted {
 
@@ -86,7 +86,7 @@ Comparison SearchQuery::measure(Datum value) const
 	}
 	const IndexedValue vector = indexed_value(value, false);
 	if (vector.dimensions != value_.dimensions)
-		return {kLeastDistance.value, true};
+		return {-candidates::kInfinity, true};
 	return terms_.compare(vector.vector, traits_.similarity);
 }
 

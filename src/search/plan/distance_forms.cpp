@@ -22,7 +22,7 @@ PGDLLEXPORT Datum vecext_text_array_overlaps(PG_FUNCTION_ARGS);
 
 #include "search/plan/query_level.h"
 #include "hnsw/access_method.h"
-#include "hnsw/search/cosine_query.h"
+#include "hnsw/search/sources.h"
 
 namespace vecext::search {
 

@@ -32,15 +32,15 @@ bool may_read_all(PlannerInfo *root, Index relation)
 double estimate_share(PlannerInfo *root, const DistanceRange &range)
 {
 	if (hides_rows(root) || !may_read_all(root, range.form.index->rel->relid))
-		return kUnknownShare;
+		return hnsw::kUnknownShare;
 	Node *bound = estimate_expression_value(root, reinterpret_cast<Node *>(range.bound));
 	if (!IsA(bound, Const) || castNode(Const, bound)->constisnull)
-		return kUnknownShare;
+		return hnsw::kUnknownShare;
 	const DistanceForm &form = range.form;
 	const double distance = (DatumGetFloat8(castNode(Const, bound)->constvalue) - form.offset) / form.scale;
 	/* A stable function is not called for the query: it may run an embedding model. */
-	return sample_index(form.index->indexoid, form.by_cosine,
-						IsA(form.query, Const) ? castNode(Const, form.query) : nullptr, distance);
+	return hnsw::sample_index(form.index->indexoid, form.by_cosine,
+							  IsA(form.query, Const) ? castNode(Const, form.query) : nullptr, distance);
 }
 
 } /* namespace vecext::search */

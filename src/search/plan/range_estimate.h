@@ -5,7 +5,7 @@
 #pragma once
 
 #include "search/plan/distance_forms.h"
-#include "search/run/range_share.h"
+#include "hnsw/search/sources.h"
 
 namespace vecext::search {
 

@@ -5,7 +5,6 @@
 
 #include "search/plan/vector_path.h"
 
-#include "search/run/situation.h"
 #include "search/run/count_scan.h"
 #include "search/run/reorder.h"
 #include "search/run/vector_scan.h"
@@ -173,15 +172,16 @@ bool ends_nearest(const PlannerInfo *root, const List *orders, const SearchGoal 
 	return false;
 }
 
-/* The share of the rows that a bound keeps, or kUnknownShare to leave PostgreSQL's guess of a third.
+/* The share of the rows that a bound keeps, or hnsw::kUnknownShare to leave PostgreSQL's guess of a third.
  * Without a sample a bound counts as tight: if it is not, the generic plan loses to the custom ones.
  * That fails where generic plans are forced, and is not needed where the graph gives the order. */
 double share_of_range(PlannerInfo *root, const SearchGoal &goal, const List *nearest)
 {
 	if (ends_nearest(root, nearest, goal))
-		return kTightShare;
+		return hnsw::kTightShare;
 	const double share = estimate_share(root, goal.range);
-	return share > 0 || nearest != NIL || plan_cache_mode == PLAN_CACHE_MODE_FORCE_GENERIC_PLAN ? share : kTightShare;
+	return share > 0 || nearest != NIL || plan_cache_mode == PLAN_CACHE_MODE_FORCE_GENERIC_PLAN ? share
+																								: hnsw::kTightShare;
 }
 
 /* A tight bound may keep no row at all. So under EXISTS or a LIMIT without an order, a scan cannot
@@ -219,10 +219,10 @@ void estimate_ranges(PlannerInfo *root, RelOptInfo *rel, const List *ranges, con
 		SearchGoal *goal = goal_at(cell);
 		count_cost_of_range(root, *goal);
 		const double share = share_of_range(root, *goal, nearest);
-		goal->reach = std::max(share, kTightShare);
+		goal->reach = std::max(share, hnsw::kTightShare);
 		if (share > 0)
 			goal->condition->norm_selec = goal->condition->outer_selec = share;
-		if (share == kTightShare && root->query_pathkeys == NIL &&
+		if (share == hnsw::kTightShare && root->query_pathkeys == NIL &&
 			list_member_ptr(rel->baserestrictinfo, goal->condition))
 			expect_no_early_end(rel->pathlist);
 	}
@@ -370,7 +370,7 @@ List *postings_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
 		SearchGoal *goal = goal_at(cell);
 		const Relids joined = goal->ordered ? nullptr : bms_difference(goal->condition->clause_relids, rel->relids);
 		goal->outer = bms_is_empty(joined) ? rel->lateral_relids : bms_union(joined, rel->lateral_relids);
-		goal->reach = goal->ranged ? kTightShare : 1;
+		goal->reach = goal->ranged ? hnsw::kTightShare : 1;
 		add_overlap(root, goal);
 	}
 	return goals;

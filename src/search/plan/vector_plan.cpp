@@ -92,9 +92,9 @@ uint32 unindexed_that_matter(const RelOptInfo *rel, const RangeTblEntry *rte, co
 	const bool passes_range = !goal.ranged || goal.range.form.scale < 0;
 	uint32 kinds = 0;
 	if (goal.ordered && goal.nulls_first && may_be_null(rel, rte, goal))
-		kinds |= hnsw::kUnindexedNull;
+		kinds |= candidates::kNullRows;
 	if (goal.ordered && goal.nan_first && passes_range)
-		kinds |= hnsw::kUnindexedZeroNorm;
+		kinds |= candidates::kNanRows;
 	return kinds;
 }
 

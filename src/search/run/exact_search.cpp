@@ -4,7 +4,6 @@
  * their rows by scans of ranges of row identifiers.
  */
 #include <algorithm>
-#include <limits>
 
 #include "search/run/exact_search.h"
 
@@ -14,8 +13,7 @@ extern "C" {
 }
 
 #include "pg/read_ahead.h"
-#include "search/run/row_check.h"
-#include "search/run/strategy_choice.h"
+#include "search/run/filtered_search.h"
 
 namespace vecext::search {
 
@@ -59,7 +57,9 @@ struct ExactSearch {
 	const SearchPlan &plan;
 	const ScanQuery &query;
 	const pg::FilterRows *members;
-	FilteredCounters &counters;
+	FilteredTable &table;
+	const hnsw::IndexSearch *graph;
+	candidates::SearchStats &stats;
 	NearestRows nearest;
 };
 
@@ -69,46 +69,50 @@ ExprState *filter_of(const ExactSearch &exact, BlockNumber block)
 	return exact.members->needs_recheck(block) ? exact.plan.quals : exact.plan.rest;
 }
 
-/* Keeps a row that passes, whose distance `measure` gives. From NULL all are NULL. */
-template <class Measure> void keep_exact(ExactSearch &exact, const ItemPointerData &tid, Measure measure)
+candidates::Distance distance_to_query(ExactSearch &exact, NullableDatum value)
 {
-	MemoryContext caller = MemoryContextSwitchTo(exact.plan.filter_context->ecxt_per_tuple_memory);
-	constexpr double kNone = std::numeric_limits<double>::infinity();
-	double distance = kNone;
-	const DistanceRank rank = exact.query.is_null ? rank_of_null(exact.query) : measure(&distance);
-	if (rank == DistanceRank::kNumber)
-		exact.counters.distances++;
-	else
-		distance = kNone;
-	MemoryContextSwitchTo(caller);
-	ResetExprContext(exact.plan.filter_context);
-	add_row(exact.nearest, {distance, hnsw::row_of(tid), rank, true});
+	if (value.isnull)
+		return exact.table.order.of_null();
+	FmgrInfo *by_operator = exact.query.by_operator;
+	return exact.table.order.of(by_operator != nullptr
+									? DatumGetFloat8(FunctionCall2(by_operator, value.value, exact.query.value))
+									: hnsw::distance_of_value(exact.graph, exact.table.detoasted(value.value)));
+}
+
+/* Keeps a row that passes, whose vector `value` gives. From NULL all distances are NULL. */
+template <class Value> void keep_exact(ExactSearch &exact, const ItemPointerData &tid, Value value)
+{
+	MemoryContext caller = MemoryContextSwitchTo(exact.table.value_context);
+	const candidates::Distance distance =
+		exact.query.is_null ? exact.table.order.of_null() : distance_to_query(exact, value());
+	exact.stats.distances += distance.rank == DistanceRank::kNumber;
+	MemoryContextReset(MemoryContextSwitchTo(caller));
+	add_row(exact.nearest, {distance.value, tid, distance.rank, true, true});
 }
 
 void add_exact(ExactSearch &exact, ExprState *filter, TupleTableSlot *slot)
 {
-	if (exact.plan.quals != nullptr && !passes(exact.plan, exact.counters, filter, slot))
-		return;
-	keep_exact(exact, slot->tts_tid,
-			   [&](double *distance) { return distance_of_row(exact.plan, exact.query, slot, distance); });
+	if (exact.table.passes(filter, slot))
+		keep_exact(exact, slot->tts_tid, [&] { return exact.table.stored_value(slot); });
 }
 
 /* A row of which nothing but the vector is looked at. */
 void add_exact_tuple(ExactSearch &exact, HeapTuple tuple)
 {
-	exact.counters.rows_checked++;
-	keep_exact(exact, tuple->t_self, [&](double *distance) {
+	exact.stats.rows_checked++;
+	keep_exact(exact, tuple->t_self, [&] {
 		NullableDatum value;
-		value.value = pg::column_of_row(tuple, exact.plan.column, RelationGetDescr(exact.plan.heap), &value.isnull);
-		return distance_of_value(exact.plan, exact.query, value, distance);
+		value.value =
+			pg::column_of_row(tuple, exact.table.column, RelationGetDescr(exact.table.relation), &value.isnull);
+		return value;
 	});
 }
 
 void add_exact_range(ExactSearch &exact, TableScanDesc scan)
 {
-	while (table_scan_getnextslot_tidrange(scan, ForwardScanDirection, exact.plan.probe)) {
+	while (table_scan_getnextslot_tidrange(scan, ForwardScanDirection, exact.table.probe)) {
 		CHECK_FOR_INTERRUPTS();
-		add_exact(exact, exact.plan.quals, exact.plan.probe);
+		add_exact(exact, exact.plan.quals, exact.table.probe);
 	}
 }
 
@@ -119,8 +123,8 @@ void add_exact_lossy_page(ExactSearch &exact, TableScanDesc *scan, BlockNumber b
 	ItemPointerSet(&last, block, MaxHeapTuplesPerPage);
 	if (*scan == nullptr) {
 		/* Such a scan takes no predicate locks by itself. */
-		PredicateLockRelation(exact.plan.heap, exact.plan.snapshot);
-		*scan = table_beginscan_tidrange(exact.plan.heap, exact.plan.snapshot, &first, &last);
+		PredicateLockRelation(exact.table.relation, exact.table.snapshot);
+		*scan = table_beginscan_tidrange(exact.table.relation, exact.table.snapshot, &first, &last);
 	} else {
 		table_rescan_tidrange(*scan, &first, &last);
 	}
@@ -131,42 +135,39 @@ void add_exact_lossy_page(ExactSearch &exact, TableScanDesc *scan, BlockNumber b
 bool read_vectors_ahead(ExactSearch &exact, std::span<const pg::Row> rows)
 {
 	static pg::RecentReads reads;
-	const SearchPlan &plan = exact.plan;
-	if (plan.index == nullptr || plan.rest != nullptr || exact.query.is_null || !reads.any())
+	if (exact.graph == nullptr || exact.plan.rest != nullptr || exact.query.is_null || !reads.any())
 		return false;
 	ItemPointerData tids[pages::kMostRowsAhead];
 	std::ranges::transform(rows, tids, pg::tid_at);
-	plan.index->table.heap = plan.heap;
-	plan.index->table.snapshot = plan.snapshot;
-	pages::read_rows_ahead(hnsw::heap_values(plan.index->reader, plan.index->table), {tids, rows.size()});
+	exact.table.prefetch_values({tids, rows.size()});
 	return true;
 }
 
 void add_exact_heap_rows(ExactSearch &exact, std::span<const pg::Row> rows)
 {
 	bool has_read_ahead = false;
-	exact.plan.reader->for_each_page(rows, [&](BlockNumber block, Buffer buffer, std::span<HeapTupleData> tuples) {
+	exact.table.reader.for_each_page(rows, [&](BlockNumber block, Buffer buffer, std::span<HeapTupleData> tuples) {
 		has_read_ahead = has_read_ahead || read_vectors_ahead(exact, rows);
 		ExprState *filter = filter_of(exact, block);
 		for (HeapTupleData &tuple : tuples)
-			if (filter == nullptr && exact.plan.column != 0)
+			if (filter == nullptr && exact.table.column != 0)
 				add_exact_tuple(exact, &tuple);
 			else
-				add_exact(exact, filter, ExecStoreBufferHeapTuple(&tuple, exact.plan.probe, buffer));
+				add_exact(exact, filter, ExecStoreBufferHeapTuple(&tuple, exact.table.probe, buffer));
 	});
 }
 
 void add_exact_row(ExactSearch &exact, pg::Row row)
 {
 	CHECK_FOR_INTERRUPTS();
-	if (exact.plan.reader->fetch(pg::tid_at(row), exact.plan.probe))
-		add_exact(exact, filter_of(exact, pg::block_of(row)), exact.plan.probe);
+	if (exact.table.reader.fetch(pg::tid_at(row), exact.table.probe))
+		add_exact(exact, filter_of(exact, pg::block_of(row)), exact.table.probe);
 }
 
 void search_members(ExactSearch &exact)
 {
 	const pg::RowSet &rows = exact.members->rows;
-	if (exact.plan.reader->is_heap())
+	if (exact.table.reader.is_heap())
 		rows.for_each_batch<pages::kMostRowsAhead>([&](auto batch) { add_exact_heap_rows(exact, batch); });
 	else
 		rows.for_each([&](pg::Row row) { add_exact_row(exact, row); });
@@ -178,37 +179,52 @@ void search_members(ExactSearch &exact)
 
 void search_table(ExactSearch &exact)
 {
-	TableScanDesc scan = table_beginscan(exact.plan.heap, exact.plan.snapshot, 0, nullptr);
-	while (table_scan_getnextslot(scan, ForwardScanDirection, exact.plan.probe)) {
+	TableScanDesc scan = table_beginscan(exact.table.relation, exact.table.snapshot, 0, nullptr);
+	while (table_scan_getnextslot(scan, ForwardScanDirection, exact.table.probe)) {
 		CHECK_FOR_INTERRUPTS();
-		add_exact(exact, exact.plan.quals, exact.plan.probe);
+		add_exact(exact, exact.plan.quals, exact.table.probe);
 	}
 	table_endscan(scan);
 }
 
 } /* namespace */
 
-bool can_read_members(Relation heap, const pg::FilterRows &members)
+bool can_read_members(const FilteredSearch &search)
 {
-	return members.lossy_pages == 0 || heap->rd_tableam->scan_set_tidrange != nullptr;
+	return search.bitmap.members->lossy_pages == 0 || search.table->relation->rd_tableam->scan_set_tidrange != nullptr;
 }
 
-uint32 rows_to_keep(uint32 sought)
+void measure_by_operator(FilteredSearch &search)
+{
+	ScanQuery &query = search.query;
+	query.by_operator = static_cast<FmgrInfo *>(MemoryContextAlloc(search.query_context, sizeof(FmgrInfo)));
+	fmgr_info_cxt(query.spec.function, query.by_operator, search.query_context);
+}
+
+uint32 search_exactly(FilteredSearch &search, uint32 sought, const hnsw::IndexSearch *graph)
 {
 	const Size room = Size{1024} * work_mem / (2 * sizeof(FilteredRow));
-	return static_cast<uint32>(std::clamp<Size>(room, sought, kMaxSought));
-}
-
-bool search_exactly(const SearchPlan &plan, const ScanQuery &query, const pg::FilterRows *members, uint32 kept,
-					ArenaVector<FilteredRow> &rows, FilteredCounters &counters)
-{
-	ExactSearch exact = {plan, query, members, counters, {.rows = rows, .kept = kept, .complete = true}};
-	if (members != nullptr)
+	const auto kept = static_cast<uint32>(std::clamp<Size>(room, sought, kMaxSought));
+	search.batch.rows.clear();
+	const NearestRows nearest = {.rows = search.batch.rows, .kept = kept, .complete = true};
+	ExactSearch exact = {search.plan, search.query, search.bitmap.members, *search.table, graph, search.stats, nearest};
+	if (search.strategy == Strategy::kExact)
 		search_members(exact);
 	else
 		search_table(exact);
 	end_rows(exact.nearest);
-	return exact.nearest.complete;
+	search.batch.complete = exact.nearest.complete;
+	return kept;
+}
+
+void search_by_operator(FilteredSearch &search, Strategy strategy)
+{
+	constexpr double kGrowth = 4;
+	search.stats.searches++;
+	begin_strategy(search, strategy);
+	measure_by_operator(search);
+	const double sought = std::max(search.query.estimates.limit, kGrowth * search.returned.keys.size());
+	search_exactly(search, static_cast<uint32>(std::min<double>(sought, kMaxSought)), nullptr);
 }
 
 } /* namespace vecext::search */

@@ -1,65 +1,64 @@
 /*
- * filtered_search.h: a vector scan's search of an hnsw index: the nearest
- * rows that pass a filter, in order, however few they are.
+ * filtered_search.h: the nearest rows that pass a filter, over any index.
  *
- * A search finds a batch of `wanted` matching rows and sorts them by their exact
- * distances. When the executor wants more, the next batch searches from the
- * beginning for four times as many and leaves out what was returned: a search
- * keeps nothing but its results between batches, and the sum of all is at most a
- * third more than the last one. No row of a batch is returned before all of it were
- * found, and found to be visible: one that came later could only be left out.
+ * A search returns rows in batches. Its method (search_state.h) chooses a strategy and fills each batch, from a source
+ * of candidates or by measuring the table. All rows of a batch are found and sorted before the first is returned,
+ * because a nearer row that came later could only be left out.
  *
- * Without a filter, and where the plan tells that fewer rows may be read than LIMIT
- * has (there is a condition and a lesser LIMIT above), hnsw.iterative_scan makes the
- * search one that goes on as rows are read, each batch beginning where the last one
- * stopped. Should it come to its end, batches as above
- * follow. With a filter only the first batch is made smaller.
- *
- * Where enough of the nearest rows are expected to pass, an index scan finds them,
- * with a beam (IndexSearch) and batches of its own; a walk that knows of the filter
- * (hnsw/filtered_search.h) takes over where they did not.
- *
- * Rows without a distance (NULL, zero norm under cosine) are not in the index. When
- * a walk runs out of rows an exact strategy takes over, which finds them. Where
- * they are to come first, or where the filter lets some of them pass that the index
- * knows nothing of, an exact strategy is taken from the start if the index says
- * that the table has such rows (IndexState::unindexed). So it is where the table
- * has rows so long that their distances may overflow, or the query is; but by
- * Euclidean and taxicab distance such rows are the farthest, and a walk that came
- * to enough nearer ones is right.
- *
- * A range is a bound on the distance that the filter has, too: a walk need not go
- * beyond it, and finds all rows there are when it comes to its end.
- *
- * Where all rows are asked for, an exact strategy finds them and the SQL operator measures
- * them, so that rows and order are those of a sort.
- *
- * search_state.h has the parts of a search, ../README.md the files that work on them.
+ * When the executor wants more rows, the source resumes. If it cannot, another strategy starts from the nearest row,
+ * and the rows that were returned are skipped.
  */
 #pragma once
 
-#include "search/run/search_method.h"
+#include "search/run/search_state.h"
 
 namespace vecext::search {
 
-/* Forgets what the index search knows of the query. */
-void restart_search(FilteredSearch *search);
+/* ---- for the plan node ---- */
 
-/* Puts the next row into `slot`; false at the end. */
-bool next_filtered_row(FilteredSearch *search, TupleTableSlot *slot);
+/* Each makes the method for one kind of index, in the current context. */
+SearchMethod *create_graph_method(FilteredSearch &search);    /* hnsw */
+SearchMethod *create_postings_method(FilteredSearch &search); /* inverted, of sparse vectors or texts */
+SearchMethod *create_max_sim_method(FilteredSearch &search);  /* inverted, of multivectors */
 
-/* Adds to the counters what a search that goes on has done by now. */
-void count_stream(FilteredSearch *search);
+/* Before each query. */
+void forget_query(FilteredSearch &search);
+void end_search(FilteredSearch &search);
 
-/* Releases the scan that a batch without an order may still have open. */
-void end_table_scan(FilteredSearch *search);
+/* Puts the next row into `slot` and into returned.current. False at the end. */
+bool next_filtered_row(FilteredSearch &search, TupleTableSlot *slot);
 
-/* The distance of the row that was returned last, as the operator has it to the last
- * bit; false where only the operator can tell. */
-bool distance_of_returned(const SearchPlan &plan, const ScanQuery &query, const ReturnedRows &returned,
-						  double *distance);
+/* Says that the current row has left the node: no nearer one may follow it. */
+inline void hold_order(ReturnedRows &returned)
+{
+	if (returned.current.rank == DistanceRank::kNumber)
+		returned.last_distance = returned.current.distance;
+}
 
-/* Name of a strategy in EXPLAIN. */
-const char *strategy_name(Strategy strategy);
+/* ---- for methods ---- */
+
+/* vecext.filter_strategy: see kChooseStrategy. */
+extern int filter_strategy;
+
+/* Empties the batch for a strategy that starts from the nearest row. */
+void begin_strategy(FilteredSearch &search, Strategy strategy);
+
+/* After that: makes a source the one that fills batches. */
+void begin_source(FilteredSearch &search, candidates::CandidateSource *source, candidates::LateRows late_rows);
+
+/* Adds the source's next rows that pass to the batch, until it has given demand.k in all. After `enough` of them, it
+ * takes only those that the source has settled already. The budget, if any, is asked before the source resumes.
+ * Returns why there are not enough, or Stop::kNone. */
+candidates::Stop take_rows(FilteredSearch &search, candidates::Demand demand, uint64 enough,
+						   const candidates::Budget *budget);
+
+/* The same for one more row. */
+inline candidates::Stop take_one_row(FilteredSearch &search, const candidates::Budget *budget)
+{
+	return take_rows(search, {.k = search.found + 1}, search.found + 1, budget);
+}
+
+/* What the source and take_rows() have met together. */
+candidates::Effort effort_of_source(const FilteredSearch &search);
 
 } /* namespace vecext::search */

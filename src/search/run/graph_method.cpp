@@ -1,82 +1,129 @@
 /*
- * graph_method.cpp: connects the plan node to the search of an hnsw index (filtered_search.h).
+ * graph_method.cpp: Vector Search over an hnsw index. It chooses a strategy (strategy_choice.h), runs it
+ * (strategy_run.h), and chooses again with what a failed one has learned.
  */
+#include <algorithm>
+
+#include "search/run/exact_search.h"
 #include "search/run/explain_lines.h"
 #include "search/run/filtered_search.h"
+#include "search/run/situation.h"
+#include "search/run/strategy_run.h"
+#include "search/run/table_probes.h"
+#include "search/run/unindexed_rows.h"
 
 namespace vecext::search {
 
 namespace {
 
-void begin_graph(FilteredSearch *search, Relation index)
+uint32 sought_at_first(const ScanQuery &query)
 {
-	if (!IsMVCCSnapshot(search->plan.snapshot))
-		elog(ERROR, "non-MVCC snapshots are not supported with hnsw");
-	search->plan.index = hnsw::create_search(index);
-	search->plan.index->reader.by_examples = search->plan.examples;
-	search->plan.index->reader.by_cosine = search->plan.by_cosine;
+	const double unknown = query.spec.ranged ? kMaxSought : hnsw::hnsw_ef_search;
+	double limit = query.estimates.limit > 0 ? query.estimates.limit : unknown;
+	if (reads_on_demand(query))
+		limit = std::min(limit, std::max<double>(query.estimates.read, hnsw::hnsw_ef_search));
+	return static_cast<uint32>(std::clamp<double>(limit, 1, kMaxSought));
 }
 
-void end_graph(FilteredSearch *search)
-{
-	end_table_scan(search);
-	hnsw::destroy_search(search->plan.index);
-}
+class GraphMethod final : public SearchMethod {
+public:
+	explicit GraphMethod(FilteredSearch &search) : search_(search)
+	{
+		if (!IsMVCCSnapshot(search.table->snapshot))
+			elog(ERROR, "non-MVCC snapshots are not supported with hnsw");
+		graph_.index = hnsw::create_search(search.plan.index, search.table, &search.stats);
+	}
 
-bool distance_from_graph(const FilteredSearch &search, double *distance)
-{
-	if (search.plan.by_cosine && search.batch.coverage.odd_query != 0)
-		return false; /* the search may have used another query */
-	return distance_of_returned(search.plan, search.query, search.returned, distance);
-}
+	void end() override { hnsw::destroy_search(graph_.index); }
 
-void explain_ways(uint32 ways, ExplainState *es)
-{
-	StringInfoData text;
-	initStringInfo(&text);
-	for (int i = 0; ways >> i != 0; i++)
-		if (ways >> i & 1)
-			appendStringInfo(&text, "%s%s", text.len > 0 ? "; " : "", graph_way_text(static_cast<hnsw::GraphWay>(i)));
-	ExplainPropertyText("Graph", text.data, es);
-}
+	void next_batch() override
+	{
+		/* All earlier searches together cost at most a third of the last. */
+		constexpr uint32 kGrowth = 4;
+		ScanQuery &query = search_.query;
+		MemoryContextSwitchTo(hnsw::query_context(graph_.index));
+		if (!query.begun) {
+			query.drops_late_rows = keeps_strict_order(query);
+			graph_.settings = hnsw::scan_wants(search_.plan.index);
+			graph_.choice = {.estimates = query.estimates};
+			search_anew(sought_at_first(query));
+		} else if (!resume_strategy(search_, graph_)) {
+			search_anew(std::clamp(graph_.choice.sought, kLeastSoughtLater / kGrowth, kMaxSought / kGrowth) * kGrowth);
+		}
+		hnsw::finish_batch(graph_.index);
+		search_.table->unpin();
+	}
 
-/* What was looked at on the way to the rows that passed. */
-void explain_graph_effort(const FilteredSearch &search, ExplainState *es)
-{
-	const FilteredCounters &counters = search.counters;
-	explain_ways(counters.ways, es);
-	explain_bitmap(counters, es);
-	if (search.bitmap.listed >= pg::Listed::kByPart)
-		ExplainPropertyText("Bitmap", "read directly from payload indexes", es);
-	explain_count("Nodes Visited", counters.nodes_visited, es);
-	if (counters.codes > 0)
-		explain_count("Codes Scored", counters.codes, es);
-	explain_count("Distances Computed", counters.distances, es);
-	if (counters.rescored > 0)
-		explain_count("Rows Rescored", counters.rescored, es);
-	explain_checked_rows(search, es);
-	explain_count("Pending Rows Scanned", counters.pending_rows, es);
-}
+	bool operator_result(const FilteredRow &row, double *distance) const override
+	{
+		if (search_.plan.by_cosine && graph_.facts.odd_query != 0)
+			return false; /* the search may have used another query */
+		return SearchMethod::operator_result(row, distance) &&
+			   (search_.query.by_operator != nullptr ||
+				hnsw::operator_result(graph_.index, row.distance, row.is_from_table, distance));
+	}
 
-void explain_graph(FilteredSearch *search, ExplainState *es)
-{
-	count_stream(search);
-	explain_strategies(search->counters, strategy_name, es);
-	explain_count("ef", search->counters.ef, es);
-	if (!search->plan.guarded)
-		explain_graph_effort(*search, es);
-	explain_count("Searches", search->counters.batches, es);
-}
+	void explain(ExplainState *es) const override
+	{
+		const candidates::SearchStats &stats = search_.stats;
+		explain_strategies(search_, "graph", es);
+		explain_count("ef", graph_.ef, es);
+		if (search_.plan.guarded)
+			return;
+		ExplainPropertyText("Graph", hnsw::describe_reads(graph_.index), es);
+		explain_bitmap(search_.bitmap, es);
+		explain_count("Nodes Visited", stats.nodes_visited, es);
+		if (stats.codes > 0)
+			explain_count("Codes Scored", stats.codes, es);
+		explain_rows_read(search_, es);
+	}
+
+private:
+	void describe_search(uint32 sought)
+	{
+		const SearchPlan &plan = search_.plan;
+		const ScanQuery &query = search_.query;
+		hnsw::forget_query(graph_.index);
+		hnsw::begin_query(graph_.index, {{query.value, query.is_null},
+										 plan.examples,
+										 plan.by_cosine,
+										 query.spec.ordered,
+										 query.spec.all_rows,
+										 plan.returns_distance});
+		graph_.facts = hnsw::describe_index(graph_.index);
+		graph_.coverage = coverage_of(query, graph_);
+		graph_.situation = situation_of(search_, graph_);
+		graph_.drawn = {};
+		graph_.choice = choose_effort(graph_.situation, graph_.choice, sought);
+		graph_.ef = graph_.choice.ef;
+		/* The graph's distances are rounded otherwise than the operator's, and a query of zero norm has none. */
+		const bool lacks_distances = graph_.facts.odd_query == candidates::kNanRows && graph_.coverage.exact_only;
+		if (!query.begun && query.spec.ordered && (query.spec.all_rows || lacks_distances))
+			measure_by_operator(search_);
+	}
+
+	void search_anew(uint32 sought)
+	{
+		search_.stats.searches++;
+		describe_search(sought);
+		search_.table->set_filter(search_.plan.filter, nullptr, nullptr);
+		TableProbes probes(search_, graph_);
+		Choice &choice = graph_.choice;
+		choice.members = probes.members();
+		choice = choose_strategy(graph_.situation, choice, probes);
+		for (Attempt attempt = {}; !run_strategy(search_, graph_, probes, &attempt);)
+			choice = choose_again(graph_.situation, choice, attempt, probes);
+	}
+
+	FilteredSearch &search_;
+	GraphState graph_ = {};
+};
 
 } /* namespace */
 
-const SearchMethod kGraphMethod = {
-	.begin = begin_graph,
-	.end = end_graph,
-	.forget_query = restart_search,
-	.next_row = next_filtered_row,
-	.distance = distance_from_graph,
-	.explain = explain_graph,
-};
+SearchMethod *create_graph_method(FilteredSearch &search)
+{
+	return candidates::create<GraphMethod>(search);
+}
 
 } /* namespace vecext::search */

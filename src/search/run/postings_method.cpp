@@ -1,35 +1,21 @@
 /*
  * postings_method.cpp: Vector Search over an inverted index of sparse vectors or texts.
  *
- * Rows come from the postings (postings_rows.h), or from measuring all that match (exact_search.h).
+ * Rows come from the postings (inverted/search/postings_source.h), or from measuring all that match (exact_search.h).
  * Both give the order of a sort. So one strategy can take over from another at any row: it starts
  * from the nearest and skips those that were returned.
  */
 #include <algorithm>
 
-#include "search/run/exact_batch.h"
+#include "inverted/search/postings_source.h"
 #include "search/run/exact_search.h"
 #include "search/run/explain_lines.h"
+#include "search/run/filtered_search.h"
 #include "search/run/postings_choice.h"
-#include "search/run/postings_rows.h"
-#include "search/run/returned_rows.h"
-#include "search/run/situation.h"
+#include "search/run/postings_scope.h"
 #include "search/run/table_probes.h"
 
-extern "C" {
-#include "pgstat.h"
-#include "storage/predicate.h"
-}
-
 namespace vecext::search {
-
-struct PostingsSearch {
-	PostingsRows rows;
-	inverted::StreamCounters earlier; /* of the queries before this one */
-	Strategy strategy;
-
-	ExactBatch exact;
-};
 
 namespace {
 
@@ -38,216 +24,164 @@ constexpr double kUsualRowsWanted = 100;
 /* The strategy without a filter. All others come after it. */
 constexpr Strategy kUnfiltered = Strategy::kGraph;
 
+class PostingsMethod final : public SearchMethod, candidates::Budget {
+public:
+	explicit PostingsMethod(FilteredSearch &search) : search_(search) {}
+
+	void next_batch() override;
+	void explain(ExplainState *es) const override;
+
+private:
+	bool is_spent(const candidates::Effort &) const override
+	{
+		return static_cast<double>(search_.stats.rows_rejected) > give_up_at_;
+	}
+
+	PostingsOutlook outlook() const;
+	Strategy preferred_after(Strategy last) const;
+	Strategy choose_after(Strategy last);
+	bool start_postings(Strategy strategy);
+	void start_strategy(Strategy strategy);
+
+	FilteredSearch &search_;
+	inverted::CandidateStream *stream_ = nullptr; /* in the query's context */
+	PostingsScope scope_ = {};
+	double give_up_at_ = 0; /* a value of SearchStats::rows_rejected */
+};
+
 /* ---- the choice ---- */
 
-PostingsOutlook postings_outlook(const FilteredSearch &search)
+PostingsOutlook PostingsMethod::outlook() const
 {
-	const FilterEstimates &estimates = search.query.estimates;
-	const PostingsRows &rows = search.postings->rows;
-	const auto postings = static_cast<double>(rows.stream->postings());
+	const FilterEstimates &estimates = search_.query.estimates;
+	const auto postings = static_cast<double>(stream_->postings());
 	const double limit = estimates.read > 0 ? std::min(estimates.limit, estimates.read) : estimates.limit;
 	PostingsOutlook outlook = {
 		.rows = estimates.rows,
-		.pages = search.plan.pages,
-		.uncached = std::max(1 - NBuffers / search.plan.pages, 0.0),
+		.pages = search_.plan.pages,
+		.uncached = std::max(1 - NBuffers / search_.plan.pages, 0.0),
 		.postings = postings,
 		.entries = estimates.nodes,
-		.reach = rows.scope.only_common ? std::min(postings, estimates.nodes) : estimates.nodes,
-		.wanted = (limit > 0 ? limit : kUsualRowsWanted) + search.returned.keys.size(),
+		.reach = scope_.only_common ? std::min(postings, estimates.nodes) : estimates.nodes,
+		.wanted = (limit > 0 ? limit : kUsualRowsWanted) + search_.returned.keys.size(),
 		.matches = estimates.matches,
 		.members = estimates.members,
-		.bitmap_made = search.bitmap.members != nullptr,
+		.bitmap_made = search_.bitmap.members != nullptr,
 		.operators = estimates.operators,
-		.distance = rows.stream->measuring_cost(),
+		.distance = stream_->measuring_cost(),
 	};
 	if (outlook.bitmap_made) {
-		outlook.members = search.bitmap.members->count(outlook.rows / outlook.pages);
+		outlook.members = search_.bitmap.members->count(outlook.rows / outlook.pages);
 		outlook.matches = std::max(outlook.members * std::min(estimates.matches / estimates.members, 1.0), 1.0);
 	}
 	return outlook;
 }
 
-Strategy preferred_after(const FilteredSearch &search, Strategy last)
+Strategy PostingsMethod::preferred_after(Strategy last) const
 {
 	const auto forced = static_cast<Strategy>(filter_strategy);
-	if (forced > last && forced != Strategy::kAmong && (!needs_bitmap(forced) || search.bitmap.source != nullptr))
+	if (forced > last && forced != Strategy::kAmong && (!needs_bitmap(forced) || search_.bitmap.source != nullptr))
 		return forced;
-	return cheapest_after(postings_outlook(search), last);
+	return cheapest_after(outlook(), last);
 }
 
 /* Makes the bitmap if that promises to pay, and then chooses by its true size. */
-Strategy choose_after(FilteredSearch *search, Strategy last)
+Strategy PostingsMethod::choose_after(Strategy last)
 {
-	Strategy strategy = preferred_after(*search, last);
-	if (needs_bitmap(strategy) && search->bitmap.members == nullptr) {
-		fill_bitmap(search->bitmap);
-		search->counters.members = postings_outlook(*search).members;
-		strategy = preferred_after(*search, last);
+	Strategy strategy = preferred_after(last);
+	if (needs_bitmap(strategy) && search_.bitmap.members == nullptr) {
+		fill_bitmap(search_.bitmap);
+		search_.bitmap.last_count = outlook().members;
+		strategy = preferred_after(last);
 	}
-	if (strategy == Strategy::kExact && !can_read_members(search->plan.heap, *search->bitmap.members))
+	if (strategy == Strategy::kExact && !can_read_members(search_))
 		return Strategy::kTable;
 	return strategy;
 }
 
 /* ---- strategies ---- */
 
-void steer_by_bitmap(const PlanBitmap &bitmap, postings::SearchOptions &options)
-{
-	bitmap.members->rows.prepare_lookups();
-	options.context = bitmap.members;
-	options.accept = [](void *members, postings::Row row) {
-		return static_cast<const pg::FilterRows *>(members)->may_have(pg::row_at(row.block, row.offset));
-	};
-}
-
 /* False if the stream cannot give the rows in their order. */
-bool start_postings(FilteredSearch *search, Strategy strategy)
+bool PostingsMethod::start_postings(Strategy strategy)
 {
-	PostingsRows &rows = search->postings->rows;
-	if (!rows.stream->has_bounds())
+	constexpr uint32 kTogether = inverted::PostingsSource::kMostTogether;
+	if (!stream_->has_bounds())
 		return false;
-	const PostingsOutlook outlook = postings_outlook(*search);
+	const SearchPlan &plan = search_.plan;
+	const PostingsOutlook expected = outlook();
+	/* plan.filter lacks &&, which measuring tests in passing. Under row-level security all conditions keep their order. */
+	const bool tests_overlap = search_.query.has_overlap && (!scope_.overlap_is_query || plan.guarded);
+	search_.table->set_filter(plan.filter, tests_overlap ? plan.quals : plan.filter,
+							  strategy == Strategy::kSteered ? search_.bitmap.members : nullptr);
 	postings::SearchOptions options;
-	options.max_distance = rows.scope.max_distance;
+	options.max_distance = scope_.max_distance;
 	if (strategy == Strategy::kSteered) {
-		steer_by_bitmap(search->bitmap, options);
-		options.accepted_share = outlook.member_share();
+		options.context = search_.bitmap.members;
+		options.accept = [](void *members, postings::Row row) {
+			return static_cast<const pg::FilterRows *>(members)->may_have(pg::row_at(row.block, row.offset));
+		};
+		options.accepted_share = expected.member_share();
 	}
-	const double fetched = std::max(outlook.candidates() * options.accepted_share, outlook.wanted);
+	const double fetched = std::max(expected.candidates() * options.accepted_share, expected.wanted);
 	options.wanted = static_cast<uint64>(std::min<double>(fetched, kMaxSought));
-	rows.stream->start(options);
-	rows.nearest.init(search->query_context);
-	rows.group = fetched > 2 * kCandidatesTogether ? kCandidatesTogether : 1;
-	rows.give_up_at =
-		static_cast<int>(strategy) == filter_strategy
-			? inverted::kInfinity
-			: static_cast<double>(search->counters.rows_rejected) + tolerated_rejections(outlook, strategy);
-	return !(rows.scope.needs_null_early && rows.stream->may_have_null()) &&
-		   !(rows.scope.needs_nan_early && rows.stream->may_have_nan());
-}
-
-void start_strategy(FilteredSearch *search, Strategy strategy)
-{
-	MemoryContext caller = MemoryContextSwitchTo(search->query_context);
-	sort_returned(search->returned);
-	if (!is_exact(strategy) && !start_postings(search, strategy))
-		strategy = choose_after(search, Strategy::kSteered);
-	if (is_exact(strategy))
-		measure_batch(search, strategy, search->postings->exact);
-	search->postings->strategy = strategy;
-	search->counters.strategies |= uint64{1} << static_cast<int>(strategy);
-	search->counters.batches++;
-	MemoryContextSwitchTo(caller);
-}
-
-void start_postings_query(FilteredSearch *search)
-{
-	PostingsRows &rows = search->postings->rows;
-	ScanQuery &query = search->query;
-	pgstat_count_index_scan(rows.index);
-	PredicateLockRelation(rows.index, search->plan.snapshot);
-	search->counters.searches++;
-	MemoryContext caller = MemoryContextSwitchTo(search->query_context);
-	rows.stream =
-		inverted::CandidateStream::open(rows.index, search->plan.snapshot, {query.value, query.is_null},
-										query.has_overlap ? &query.overlap.value : nullptr, search->plan.guarded);
-	rows.scope = scope_of(query, *rows.stream);
-	MemoryContextSwitchTo(caller);
-	search->postings->exact.rows.init(pg::context_arena(search->query_context), 0);
-	query.begun = true;
-	start_strategy(search, search->plan.filter == nullptr ? kUnfiltered : choose_after(search, kUnfiltered));
-}
-
-/* ---- the method ---- */
-
-bool next_postings_row(FilteredSearch *search, TupleTableSlot *slot)
-{
-	PostingsSearch &state = *search->postings;
-	if (passes_none(search->query))
+	stream_->start(options);
+	if ((scope_.needs_null_early && stream_->may_have_null()) || (scope_.needs_nan_early && stream_->may_have_nan()))
 		return false;
-	if (!search->query.begun)
-		start_postings_query(search);
-	for (FilteredRow row = {};;) {
-		CHECK_FOR_INTERRUPTS();
-		const bool measures_all = is_exact(state.strategy);
-		const RowStep step = measures_all ? next_measured_row(state.exact, search->query, &row)
-										  : next_posted_row(search, state.rows, &row);
-		if (step == RowStep::kEnd)
-			return false;
-		if (step == RowStep::kGivenUp) {
-			start_strategy(search, measures_all ? state.strategy
-												: choose_after(search, std::max(state.strategy, Strategy::kLazy)));
-		} else if (take_unless_returned(search, row, slot)) {
-			return true;
-		}
+	give_up_at_ = static_cast<int>(strategy) == filter_strategy
+					  ? candidates::kInfinity
+					  : static_cast<double>(search_.stats.rows_rejected) + tolerated_rejections(expected, strategy);
+	search_.stats.searches++;
+	begin_strategy(search_, strategy);
+	const uint32 batch_rows = fetched > 2 * kTogether ? kTogether : 1;
+	begin_source(search_, candidates::create<inverted::PostingsSource>(*stream_, *search_.table, batch_rows, true),
+				 candidates::LateRows::kKeep);
+	return true;
+}
+
+void PostingsMethod::start_strategy(Strategy strategy)
+{
+	if (is_exact(strategy))
+		search_by_operator(search_, strategy);
+	else if (!start_postings(strategy))
+		search_by_operator(search_, choose_after(Strategy::kSteered));
+}
+
+void PostingsMethod::next_batch()
+{
+	const ScanQuery &query = search_.query;
+	if (!query.begun) {
+		stream_ = inverted::CandidateStream::open(
+			search_.plan.index, search_.table->snapshot, {query.value, query.is_null},
+			query.has_overlap ? &query.overlap.value : nullptr, search_.stats, search_.plan.guarded);
+		scope_ = scope_of(query, *stream_);
+		start_strategy(search_.plan.filter == nullptr ? kUnfiltered : choose_after(kUnfiltered));
+	} else if (is_exact(search_.strategy)) {
+		start_strategy(search_.strategy);
+	}
+	while (!is_exact(search_.strategy)) {
+		const candidates::Stop stop = take_one_row(search_, this);
+		search_.batch.complete = stop == candidates::Stop::kComplete;
+		if (stop != candidates::Stop::kOverBudget)
+			return;
+		start_strategy(choose_after(std::max(search_.strategy, Strategy::kLazy)));
 	}
 }
 
-void begin_postings(FilteredSearch *search, Relation index)
+void PostingsMethod::explain(ExplainState *es) const
 {
-	search->postings = static_cast<PostingsSearch *>(palloc0(sizeof(PostingsSearch)));
-	search->postings->rows.index = index;
-	search->postings->rows.toast = pg::open_toast_values();
-}
-
-void end_postings(FilteredSearch *search)
-{
-	pg::close_toast_values(search->postings->rows.toast);
-}
-
-inverted::StreamCounters counters_of_streams(const PostingsSearch &state)
-{
-	if (state.rows.stream == nullptr)
-		return state.earlier;
-	const inverted::StreamCounters last = state.rows.stream->counters();
-	return {state.earlier.postings + last.postings, state.earlier.pending_rows + last.pending_rows};
-}
-
-void forget_postings_query(FilteredSearch *search)
-{
-	search->postings->earlier = counters_of_streams(*search->postings);
-	search->postings->rows.stream = nullptr;
-}
-
-const char *postings_strategy_name(Strategy strategy)
-{
-	switch (strategy) {
-	case Strategy::kLazy:
-		return "postings, filter evaluated on rows met";
-	case Strategy::kSteered:
-		return "postings, steered by bitmap";
-	case Strategy::kExact:
-		return "exact over bitmap";
-	case Strategy::kTable:
-		return "exact over table";
-	default:
-		return "postings";
-	}
-}
-
-void explain_postings(FilteredSearch *search, ExplainState *es)
-{
-	explain_strategies(search->counters, postings_strategy_name, es);
-	if (!search->plan.guarded) {
-		const inverted::StreamCounters streams = counters_of_streams(*search->postings);
-		explain_bitmap(search->counters, es);
-		explain_count("Postings Read", streams.postings, es);
-		explain_count("Distances Computed", search->counters.distances, es);
-		explain_checked_rows(*search, es);
-		explain_count("Pending Rows Scanned", streams.pending_rows, es);
-	}
-	explain_count("Searches", search->counters.batches, es);
+	explain_strategies(search_, "postings", es);
+	if (search_.plan.guarded)
+		return;
+	explain_bitmap(search_.bitmap, es);
+	explain_count("Postings Read", search_.stats.postings, es);
+	explain_rows_read(search_, es);
 }
 
 } /* namespace */
 
-const SearchMethod kPostingsMethod = {
-	.begin = begin_postings,
-	.end = end_postings,
-	.forget_query = forget_postings_query,
-	.next_row = next_postings_row,
-	.distance = distance_of_current_row,
-	.explain = explain_postings,
-};
+SearchMethod *create_postings_method(FilteredSearch &search)
+{
+	return candidates::create<PostingsMethod>(search);
+}
 
 } /* namespace vecext::search */

@@ -31,14 +31,14 @@ PostingsScope scope_of(const ScanQuery &query, const inverted::CandidateStream &
 {
 	const SearchSpec &spec = query.spec;
 	PostingsScope scope = {};
-	scope.max_distance = inverted::kInfinity;
+	scope.max_distance = candidates::kInfinity;
 	if (query.is_null)
 		return scope;
 	scope.only_common = stream.operand() != inverted::OverlapOperand::kOther;
 	scope.overlap_is_query = stream.operand() == inverted::OverlapOperand::kAllTerms;
 	if (spec.ranged)
 		narrow_by_range(scope, query, stream.similarity());
-	scope.needs_null_early = (spec.unindexed & hnsw::kUnindexedNull) != 0;
+	scope.needs_null_early = (spec.unindexed & candidates::kNullRows) != 0;
 	/* NaN is greater than all numbers, so it passes "similarity > bound". */
 	scope.needs_nan_early = std::isfinite(scope.max_distance) ? spec.scale < 0 : spec.nan_first;
 	return scope;

@@ -3,19 +3,16 @@
  */
 #pragma once
 
-#include "search/run/search_state.h"
+#include "search/run/graph_state.h"
 
 namespace vecext::search {
 
-/* vecext.filter_strategy: see kChooseStrategy. */
-extern int filter_strategy;
+/* It takes the facts and the coverage of `graph`. */
+Situation situation_of(const FilteredSearch &search, const GraphState &graph);
 
-/* kCopy if the index's packed copy is there for this query. Call both after hold_handle(). */
-hnsw::GraphWay expected_way(const SearchPlan &plan, const ScanQuery &query);
-
-/* It takes the batch's coverage and way. */
-Situation situation_of(const SearchPlan &plan, const ScanQuery &query, const Batch &batch, const PlanBitmap &bitmap,
-					   const ReturnedRows &returned);
+/* Nodes looked at for each row sought. When rows are read beyond the first batch, one that is found
+ * late is lost to strict order, so later batches look farther ahead. */
+uint32 look_ahead(const ScanQuery &query);
 
 /* Whether reading is likely to end before all rows wanted are read. */
 bool reads_on_demand(const ScanQuery &query);

@@ -355,6 +355,15 @@ double effort_limit(const Situation &situation, const Choice &choice)
 	}
 }
 
+bool resuming_pays(const Situation &situation, Choice choice, uint32_t sought)
+{
+	set_effort(situation, choice, std::max(sought, kLeastSoughtLater));
+	const Outlook near = outlook_of_walk(situation, choice);
+	const double cost =
+		choice.strategy == Strategy::kSteered ? steered_cost(situation.costs, near) : lazy_cost(situation.costs, near);
+	return is_forced(situation) || cost <= alternative_cost(situation, choice, outlook_of(situation, choice));
+}
+
 Choice choose_again(const Situation &situation, Choice choice, const Attempt &attempt, Probes &probes)
 {
 	choice.strategy = next_strategy(situation, choice, attempt, probes);

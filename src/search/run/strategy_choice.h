@@ -16,6 +16,8 @@ namespace vecext::search {
 
 /* Rows that a batch seeks at most. */
 constexpr uint32_t kMaxSought = 1u << 28;
+/* And at least, if it follows another and starts anew. A smaller search would cost little less, and miss more. */
+constexpr uint32_t kLeastSoughtLater = 100;
 /* Drawing nodes ends at so many matches, and takes at most so many tries at a time. */
 constexpr uint32_t kSampleMatches = 8, kMostDraws = 4096;
 
@@ -105,6 +107,9 @@ protected:
 /* What to do after an attempt that was given up, or found too little: the cheapest of walking again
  * with what it learned, walking among the matches, and reading all. */
 [[nodiscard]] Choice choose_again(const Situation &situation, Choice choice, const Attempt &attempt, Probes &probes);
+
+/* Whether the chosen walk should go on until it has given `sought` rows. Otherwise reading all rows costs less. */
+bool resuming_pays(const Situation &situation, Choice choice, uint32_t sought);
 
 /* What is known by now, with the share of matches that the chosen strategy will meet. */
 Outlook outlook_of_walk(const Situation &situation, const Choice &choice);

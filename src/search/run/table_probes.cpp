@@ -5,9 +5,7 @@
 
 #include "search/run/table_probes.h"
 
-#include "search/run/node_sample.h"
 #include "search/run/plan_rows.h"
-#include "search/run/range_share.h"
 
 namespace vecext::search {
 
@@ -53,25 +51,31 @@ double TableProbes::try_bitmap(double budget)
 		return -1;
 	if (bitmap_.listed == pg::Listed::kUnable)
 		fill_bitmap(bitmap_, budget);
-	else if (batch_.situation.has_copy)
-		batch_.situation.costs.exact_pages = HUGE_VAL;
+	else if (graph_.situation.has_copy)
+		graph_.situation.costs.exact_pages = HUGE_VAL;
 	if (bitmap_.members == nullptr)
 		return -1;
 	if (bitmap_.members->lossy_pages > 0)
-		batch_.situation.costs.exact_pages = 0; /* BRIN's is lossy whatever work_mem says */
-	counters_.members = members();
-	return counters_.members;
+		graph_.situation.costs.exact_pages = 0; /* BRIN's is lossy whatever work_mem says */
+	bitmap_.last_count = members();
+	return bitmap_.last_count;
 }
 
 SampleCounts TableProbes::draw(uint32 tries, double share)
 {
-	draw_nodes(plan_, batch_, counters_, tries, share);
-	return batch_.sample.drawn;
+	SampleCounts &drawn = graph_.drawn;
+	for (; tries > 0 && drawn.matches < kSampleMatches && !are_far_fewer(drawn.matches, drawn.nodes * share); tries--) {
+		CHECK_FOR_INTERRUPTS();
+		const hnsw::Drawn node = hnsw::draw_node(graph_.index);
+		drawn.nodes += node != hnsw::Drawn::kNoNode;
+		drawn.matches += node == hnsw::Drawn::kMatch;
+	}
+	return drawn;
 }
 
 double TableProbes::share_in_range()
 {
-	return share_within(plan_.index, batch_.coverage.range);
+	return hnsw::share_within(graph_.index, graph_.coverage.range);
 }
 
 } /* namespace vecext::search */

@@ -1,12 +1,12 @@
 /*
  * table_probes.h: answers the questions of a choice (strategy_choice.h) from the table and
- * its indexes. Used with the index search's context current, after hold_handle().
+ * its indexes. Used with the index search's context current.
  */
 #pragma once
 
 #include <cmath>
 
-#include "search/run/search_state.h"
+#include "search/run/graph_state.h"
 
 namespace vecext::search {
 
@@ -16,9 +16,9 @@ void fill_bitmap(PlanBitmap &bitmap, double budget = HUGE_VAL);
 
 class TableProbes final : public Probes {
 public:
-	/* `page_rows` is the usual number of rows on a page of the table. */
-	TableProbes(const SearchPlan &plan, PlanBitmap &bitmap, Batch &batch, FilteredCounters &counters, double page_rows)
-		: plan_(plan), bitmap_(bitmap), batch_(batch), counters_(counters), page_rows_(page_rows)
+	TableProbes(FilteredSearch &search, GraphState &graph)
+		: plan_(search.plan), bitmap_(search.bitmap), graph_(graph),
+		  page_rows_(graph.choice.estimates.rows / graph.situation.pages)
 	{
 	}
 
@@ -34,9 +34,8 @@ public:
 private:
 	const SearchPlan &plan_;
 	PlanBitmap &bitmap_;
-	Batch &batch_;
-	FilteredCounters &counters_;
-	double page_rows_;
+	GraphState &graph_;
+	double page_rows_; /* the usual number on a page of the table */
 };
 static_assert(std::is_trivially_destructible_v<TableProbes>, "errors jump over it");
 

@@ -1,5 +1,5 @@
 /*
- * vector_scan.cpp: see vector_scan.h. The search itself is behind search_method.h.
+ * vector_scan.cpp: see vector_scan.h. The search itself is in filtered_search.h.
  *
  * Quals run in the order that the planner gave them (order_qual_clauses(), by
  * security level first), so that a leaky one sees no row that a security barrier
@@ -29,7 +29,6 @@ extern "C" {
 #include "inverted/pages/options.h"
 #include "pg/arena.h"
 #include "search/run/explain_lines.h"
-#include "search/run/returned_rows.h"
 #include "search/run/volatile_quals.h"
 
 namespace vecext::search {
@@ -39,7 +38,6 @@ namespace {
 struct VectorScanState {
 	CustomScanState css; /* first */
 	VectorScanPlan plan;
-	Relation index; /* null under EXPLAIN without ANALYZE */
 	ExprState *query;
 	ExprState *bound;         /* of the range; null: there is none */
 	ExprState *range_query;   /* null: the range has the query of the order */
@@ -50,7 +48,7 @@ struct VectorScanState {
 	bool query_ready;
 	FilteredSearch search;
 	VolatileQuals volatiles;
-	uint64 rejected_reported; /* of counters.rows_rejected, to the instrumentation */
+	uint64 rejected_reported; /* of stats.rows_rejected, to the instrumentation */
 };
 
 VectorScanState *state_of(CustomScanState *node)
@@ -144,19 +142,13 @@ void project_measured(VectorScanState *state, EState *estate)
 												   &scan->ps, RelationGetDescr(scan->ss_currentRelation));
 }
 
-void init_indexed_value(SearchPlan &plan, Relation index, EState *estate)
+SearchMethod *create_method(VectorScanState *state)
 {
-	plan.column = index->rd_index->indkey.values[0];
-	if (plan.column == 0)
-		plan.expression = ExecPrepareExpr(static_cast<Expr *>(linitial(RelationGetIndexExpressions(index))), estate);
-}
-
-const SearchMethod *method_of(const VectorScanState &state)
-{
-	if (!state.plan.inverted)
-		return &kGraphMethod;
-	return inverted::opclass_traits(state.index).kind == inverted::ValueKind::kMultivector ? &kMaxSimMethod
-																						   : &kPostingsMethod;
+	if (!state->plan.inverted)
+		return create_graph_method(state->search);
+	if (inverted::opclass_traits(state->search.plan.index).kind == inverted::ValueKind::kMultivector)
+		return create_max_sim_method(state->search);
+	return create_postings_method(state->search);
 }
 
 void begin_scan(CustomScanState *node, EState *estate, int eflags)
@@ -179,29 +171,25 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 		search->bitmap.source = ExecInitNode(static_cast<Plan *>(linitial(plan->custom_plans)), estate, flags);
 		node->custom_ps = list_make1(search->bitmap.source);
 	}
-	search->counters.members = -1;
+	search->bitmap.last_count = -1;
 	if (eflags & EXEC_FLAG_EXPLAIN_ONLY)
 		return;
 	const LOCKMODE lock = exec_rt_fetch(plan->scan.scanrelid, estate)->rellockmode;
-	search->plan.heap = node->ss.ss_currentRelation;
-	search->plan.snapshot = estate->es_snapshot;
+	search->plan.index = index_open(state->plan.index, lock);
 	search->plan.pages = state->plan.pages;
 	search->plan.examples = state->plan.examples;
 	search->plan.by_cosine = state->plan.by_cosine;
 	search->plan.returns_distance = state->distance != nullptr;
 	search->plan.guarded = state->plan.guarded;
-	search->plan.reader = new (palloc(sizeof(pg::HeapReader))) pg::HeapReader(search->plan.heap, estate->es_snapshot);
-	search->plan.probe = table_slot_create(search->plan.heap, &estate->es_tupleTable);
-	search->plan.filter_context = CreateExprContext(estate);
+	search->table =
+		candidates::create<FilteredTable>(node->ss.ss_currentRelation, search->plan.index, estate, search->stats);
+	search->table->is_large = state->plan.pages > NBuffers;
 	search->bitmap.scan = &node->ss;
-	search->bitmap.table = search->plan.heap;
+	search->bitmap.table = search->table->relation;
 	search->bitmap.context =
 		AllocSetContextCreate(CurrentMemoryContext, "vector search bitmap", ALLOCSET_DEFAULT_SIZES);
 	search->query_context = AllocSetContextCreate(CurrentMemoryContext, "vector search", ALLOCSET_DEFAULT_SIZES);
-	state->index = index_open(state->plan.index, lock);
-	init_indexed_value(search->plan, state->index, estate);
-	search->method = method_of(*state);
-	search->method->begin(search, state->index);
+	search->method = create_method(state);
 }
 
 /* ---- rows ---- */
@@ -259,19 +247,10 @@ NullableDatum evaluate_vector(VectorScanState *state, ExprState *expression)
 	return vector;
 }
 
-void forget_query(FilteredSearch *search)
-{
-	search->method->forget_query(search);
-	MemoryContextReset(search->query_context);
-	search->query = {};
-	search->returned = {};
-	search->returned.keys.init(pg::context_arena(search->query_context), 64);
-}
-
 void take_query(VectorScanState *state)
 {
 	FilteredSearch *search = &state->search;
-	forget_query(search);
+	forget_query(*search);
 	const NullableDatum query = evaluate_vector(state, state->query);
 	search->query.value = query.value;
 	search->query.is_null = query.isnull;
@@ -309,7 +288,7 @@ void provide_distance(VectorScanState *state, TupleTableSlot *slot)
 	double distance;
 	if (state->distance == nullptr)
 		return;
-	if (state->search.method->distance(state->search, &distance))
+	if (state->search.method->operator_result(state->search.returned.current, &distance))
 		store_measured(state, false, Float8GetDatum(distance));
 	else
 		measure_row(state, slot);
@@ -317,7 +296,7 @@ void provide_distance(VectorScanState *state, TupleTableSlot *slot)
 
 void report_rejected(VectorScanState *state)
 {
-	const uint64 rejected = state->search.counters.rows_rejected + state->volatiles.rejected;
+	const uint64 rejected = state->search.stats.rows_rejected + state->volatiles.rejected;
 	InstrCountFiltered1(&state->css.ss, static_cast<double>(rejected - state->rejected_reported));
 	state->rejected_reported = rejected;
 }
@@ -329,7 +308,7 @@ TupleTableSlot *next_row(ScanState *node)
 		take_query(state);
 	TupleTableSlot *slot = node->ss_ScanTupleSlot;
 	const bool found = state->volatiles.quals != nullptr ? next_passed_row(&state->volatiles, &state->search, slot)
-														 : state->search.method->next_row(&state->search, slot);
+														 : next_filtered_row(state->search, slot);
 	if (!state->plan.guarded)
 		report_rejected(state);
 	if (!found)
@@ -362,9 +341,8 @@ void end_scan(CustomScanState *node)
 		ExecEndNode(search->bitmap.source);
 	if (search->method == nullptr)
 		return;
-	search->plan.reader->close();
-	search->method->end(search);
-	index_close(state_of(node)->index, NoLock);
+	end_search(*search);
+	index_close(search->plan.index, NoLock);
 }
 
 void rescan(CustomScanState *node)
@@ -378,8 +356,7 @@ void rescan(CustomScanState *node)
 		state->search.bitmap.members = nullptr;
 		MemoryContextReset(state->search.bitmap.context);
 	}
-	state->search.plan.reader->unpin();
-	ExecClearTuple(state->search.plan.probe);
+	state->search.table->unpin();
 	ExecScanReScan(&node->ss);
 	state->query_ready = false;
 }
@@ -406,8 +383,10 @@ void explain_scan(CustomScanState *node, List *ancestors, ExplainState *es)
 	explain_order(node, ancestors, es);
 	if (state->search.plan.quals != nullptr && es->costs)
 		explain_count("Estimated Matches", state->plan.estimates.matches, es);
-	if (es->analyze && state->search.counters.searches > 0)
-		state->search.method->explain(&state->search, es);
+	if (!es->analyze || state->search.stats.searches == 0)
+		return;
+	state->search.method->explain(es);
+	explain_count("Searches", state->search.stats.searches, es);
 }
 
 const CustomExecMethods exec_methods = {

@@ -22,7 +22,7 @@ extern "C" {
 #include "nodes/plannodes.h"
 }
 
-#include "search/run/search_method.h"
+#include "search/run/filtered_search.h"
 
 namespace vecext::search {
 

@@ -25,9 +25,9 @@ double rows_to_pass(const ScanQuery &query)
 void collect_passing(VolatileQuals *state, FilteredSearch *search, TupleTableSlot *slot)
 {
 	const double wanted = rows_to_pass(search->query);
-	while (state->passed.size() < wanted && search->method->next_row(search, slot)) {
-		search->plan.filter_context->ecxt_scantuple = slot;
-		if (ExecQualAndReset(state->quals, search->plan.filter_context))
+	while (state->passed.size() < wanted && next_filtered_row(*search, slot)) {
+		search->table->context->ecxt_scantuple = slot;
+		if (ExecQualAndReset(state->quals, search->table->context))
 			state->passed.push_back(search->returned.current);
 		else
 			state->rejected++;
@@ -47,8 +47,9 @@ bool next_passed_row(VolatileQuals *state, FilteredSearch *search, TupleTableSlo
 		return false;
 	search->returned.current = state->passed.back();
 	state->passed.pop_back();
-	if (!search->plan.reader->fetch_version(hnsw::tid_of(search->returned.current.row), slot))
-		elog(ERROR, "a visible row of \"%s\" could not be read again", RelationGetRelationName(search->plan.heap));
+	if (!search->table->reader.fetch_version(search->returned.current.tid, slot))
+		elog(ERROR, "a visible row of \"%s\" could not be read again",
+			 RelationGetRelationName(search->table->relation));
 	return true;
 }
 

@@ -8,7 +8,7 @@
  */
 #pragma once
 
-#include "search/run/search_method.h"
+#include "search/run/filtered_search.h"
 
 namespace vecext::search {
 

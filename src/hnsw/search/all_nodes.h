@@ -1,0 +1,20 @@
+/*
+ * all_nodes.h: reads every node, in the order of pages. That also finds nodes that no edge leads to.
+ * The same file has the source of open_all_nodes() in sources.h.
+ */
+#pragma once
+
+#include "hnsw/search/index_search.h"
+
+namespace vecext::hnsw {
+
+/* Adds all rows that a scan has not found yet. */
+void sweep(IndexSearch *search);
+
+/* Whether to sweep when no edge leads on. Not through an index that is mostly empty. */
+bool sweep_pays(const IndexSearch *search);
+
+/* Whether a walk that has met so many nodes has met every row of the table. */
+bool has_met_all_rows(IndexSearch *search, uint64 nodes);
+
+} /* namespace vecext::hnsw */

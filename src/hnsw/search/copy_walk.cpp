@@ -1,0 +1,267 @@
+/*
+ * copy_walk.cpp: see copy_walk.h.
+ */
+#include <algorithm>
+#include <cmath>
+
+#include "hnsw/search/copy_walk.h"
+
+#include "hnsw/copy/refresh.h"
+#include "hnsw/search/collect_rows.h"
+#include "hnsw/search/query_arena.h"
+#include "hnsw/search/result_pages.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+/* The query's own row is one blurred node in each level. */
+constexpr uint32 kMostBlurred = kLeastRank;
+
+uint32 first_rank(const ScanRequest &wants, bool is_lean)
+{
+	if (wants.filter != ScanFilter::kNone)
+		return std::max(is_lean ? wants.ef / 2 : wants.expected_rank, kLeastRank);
+	return std::max(is_lean && wants.k == 0 ? wants.ef : wants.k, kLeastRank);
+}
+
+/* Goes by the share of nodes that gave rows so far. Where the number of rows is unknown, it doubles. */
+uint64 next_rank(uint64 rank, const candidates::Demand &demand)
+{
+	constexpr uint64 kLeastGrowthDivisor = 4;
+	if (demand.k <= demand.found)
+		return 2 * rank;
+	const uint64 needed = (demand.k - demand.found + 1) * rank / (demand.found + 1);
+	return rank + std::clamp(needed, rank / kLeastGrowthDivisor, rank);
+}
+
+/* A plain index scan ends at the width of a beam on pages, not counting dead nodes. A scan with a filter ends there for
+ * each k rows, because a walk that knows the filter then does better. */
+uint64 last_rank(const IndexSearch &search, const candidates::Demand &demand)
+{
+	constexpr uint64 kMost = 20000;
+	const ScanRequest &wants = search.progress.wants;
+	if (wants.k > 0 && wants.filter == ScanFilter::kNone)
+		return kMost;
+	const uint64 width = beam_width(search.query, search.progress, 1);
+	const uint64 scaled = wants.k > 0 ? width * demand.k / wants.k : width;
+	return std::max(width, std::min(scaled + search.found.dead.size(), kMost));
+}
+
+} /* namespace */
+
+bool CopyWalk::begin(IndexSearch *search)
+{
+	const IndexReader &reader = search->reader;
+	const ScanRequest &wants = search->progress.wants;
+	*this = {};
+	search_ = search;
+	const OpenCopy open =
+		open_copy(reader.index, *reader.handle, wants.iteration == IterativeScan::kOff && copy_serves(reader));
+	search->way = open.way;
+	if (open.copy == nullptr)
+		return false;
+	const packed::Graph &graph = open.copy->graph;
+	const Arena arena = query_arena(reader.context);
+	source_ = open.copy->ref;
+	removals_ = graph.state->removals;
+	is_lean_ = open.way == GraphWay::kLeanCopy;
+	is_last_ = is_lean_ && wants.k == 0;
+	rank_ = first_rank(wants, is_lean_);
+	nodes_.init(arena, 0);
+	if (is_lean_)
+		prepare_codes_of_nodes(search, read_meta(reader.index));
+	search->way = GraphWay::kOtherSearch;
+	if (!query_.prepare(arena, graph, reader.handle->space, search->query.core.value, search->query.projection))
+		return false;
+	if (walk_.begin(arena, graph, &query_, {score_on_page, this}))
+		return run_round(*open.copy, promised_ef(wants));
+	search->way = blurred_ > kMostBlurred ? GraphWay::kTooCoarse : GraphWay::kChanged;
+	return false;
+}
+
+bool CopyWalk::raise_rank(const candidates::Demand &demand)
+{
+	const uint64 last = last_rank(*search_, demand);
+	if (is_last_ || (rank_ >= last && search_->progress.wants.k > 0))
+		return false;
+	is_last_ = rank_ >= last;
+	if (!is_last_)
+		rank_ = std::min(next_rank(rank_, demand), last);
+	return true;
+}
+
+bool CopyWalk::resume(const candidates::Demand &demand)
+{
+	const IndexReader &reader = search_->reader;
+	const SharedCopy *copy = find_copy(reader.index);
+	/* A cursor may have waited through a VACUUM, which can remove every candidate that leads on. */
+	if (copy == nullptr || copy->ref != source_ || !keep_up_with_replay(reader.index, *reader.handle, *copy) ||
+		copy->graph.state->removals != removals_) {
+		search_->way = GraphWay::kChanged;
+		return false;
+	}
+	return run_round(*copy, std::max<uint64>(promised_ef(search_->progress.wants), demand.k * demand.look_ahead));
+}
+
+/* A lean walk ranks by estimates, so it settles a number of rows and no distance. */
+candidates::BatchEnd CopyWalk::settled() const
+{
+	if (!is_lean_ || is_last_)
+		return {.horizon = {horizon_}};
+	const ScanRequest &wants = search_->progress.wants;
+	const uint64 rank =
+		wants.filter == ScanFilter::kNone ? rank_ : uint64{rank_} * wants.trusted_rank / first_rank(wants, true);
+	return {.quota = rows_up_to_rank(search_->found, rank)};
+}
+
+float CopyWalk::score_on_page(void *state, uint32 node, uint32 next)
+{
+	auto &walk = *static_cast<CopyWalk *>(state);
+	IndexSearch *search = walk.search_;
+	float score = std::numeric_limits<float>::quiet_NaN();
+	CHECK_FOR_INTERRUPTS();
+	if (walk.blurred_ > kMostBlurred || !walk.nodes_.insert(node))
+		return score;
+	search->reader.graph.prefetch_scored(&next, 1);
+	const auto collect = collect_rows(search);
+	score_nodes(search->reader.graph, search->query.core, search->layer.counters, &node, 1,
+				[&](uint32 id, const NodeHeader &header, float distance, const void *code) {
+					score = distance;
+					collect(id, header, distance, code);
+				});
+	walk.blurred_ += search->query.core.estimator.is_blurred(score);
+	return score;
+}
+
+bool CopyWalk::run_round(const SharedCopy &copy, uint32 ef)
+{
+	const uint32 known = search_->found.rows.size();
+	search_->way = settle(copy, ef);
+	SearchCounters &counters = search_->layer.counters;
+	counters.estimates += walk_.estimates() - std::exchange(counted_estimates_, walk_.estimates());
+	if (!is_lean_)
+		counters.nodes_visited += walk_.steps() - std::exchange(counted_steps_, walk_.steps());
+	is_last_ |= walk_.measured().size() < rank_;
+	if (search_->way == GraphWay::kCopy && !collect_nearest())
+		search_->way = GraphWay::kTooCoarse;
+	if (search_->way == GraphWay::kCopy || search_->way == GraphWay::kLeanCopy)
+		return true;
+	search_->found.rows.resize(known);
+	return false;
+}
+
+GraphWay CopyWalk::settle(const SharedCopy &copy, uint32 ef)
+{
+	packed::EndRule rule = packed::end_rule(rank_, ef);
+	if (is_lean_)
+		rule.least_nodes = std::max(rule.least_nodes, search_->progress.wants.ef);
+	packed::WalkEnd end = packed::WalkEnd::kPaused;
+	while ((end = walk_.settle(copy.graph, rule)) == packed::WalkEnd::kPaused)
+		CHECK_FOR_INTERRUPTS();
+	PAUSE_POINT("copy walked");
+	if (blurred_ > kMostBlurred)
+		return GraphWay::kTooCoarse;
+	if (end == packed::WalkEnd::kBroken || !copy.ref.is_current())
+		return GraphWay::kChanged;
+	if (end == packed::WalkEnd::kTooCoarse)
+		return GraphWay::kTooCoarse;
+	return is_lean_ ? GraphWay::kLeanCopy : GraphWay::kCopy;
+}
+
+/* Adds the rows of the nodes that can lie within the horizon. False if most nodes of the walk can: then rounding errors
+ * have steered it. That happens among near copies of each other, however far they are from the query. */
+bool CopyWalk::collect_nearest()
+{
+	constexpr uint64 kLeastPerRank = 4;
+	set_horizon();
+	const std::span<packed::Measured> rest = walk_.measured().subspan(collected_);
+	const auto beyond = std::ranges::partition(rest, [&](const auto &node) { return node.bounds.least <= horizon_; });
+	const size_t count = rest.size() - beyond.size();
+	collected_ += count;
+	if (!is_last_ && collected_ > kLeastPerRank * rank_ &&
+		collected_ > std::min<size_t>(walk_.measured().size(), walk_.expanded()) / 2)
+		return false;
+	for (size_t first = 0; first < count; first += kTogether) {
+		CHECK_FOR_INTERRUPTS();
+		collect(rest.subspan(first, std::min(count - first, kTogether)));
+	}
+	return true;
+}
+
+/* A distance that `rank` nodes do not exceed. */
+void CopyWalk::set_horizon()
+{
+	horizon_ = kNoRange;
+	if (is_last_)
+		return;
+	const std::span<const packed::Measured> all = walk_.measured();
+	auto *bounds = static_cast<float *>(palloc_extended(all.size() * sizeof(float), MCXT_ALLOC_HUGE));
+	std::ranges::transform(all, bounds, [](const packed::Measured &node) { return node.bounds.most; });
+	std::nth_element(bounds, bounds + rank_ - 1, bounds + all.size());
+	horizon_ = bounds[rank_ - 1];
+	pfree(bounds);
+}
+
+/* Tests the nodes that have one row. Returns a bit for each that fails, so that its page need not be read. */
+uint32 CopyWalk::apply_filter(std::span<const packed::Measured> nodes, uint32 *passed)
+{
+	candidates::Table &table = *search_->table;
+	const bool reads_rows = search_->progress.wants.filter == ScanFilter::kOnRows;
+	ItemPointerData tids[kTogether] = {};
+	uint32 places[kTogether], count = 0, failed = 0;
+	for (uint32 i = 0; i < nodes.size(); i++)
+		if (nodes[i].row_count == 1) {
+			tids[count] = tid_of(nodes[i].row);
+			places[count++] = i;
+		}
+	if (reads_rows)
+		table.prefetch_rows({tids, count});
+	for (uint32 i = 0; i < count; i++) {
+		if (!reads_rows) {
+			failed |= uint32{!table.may_pass(tids[i])} << places[i];
+			continue;
+		}
+		const candidates::Verdict verdict = table.test(tids[i], false);
+		failed |= uint32{verdict == candidates::Verdict::kRejected} << places[i];
+		*passed |= uint32{verdict == candidates::Verdict::kPasses} << places[i];
+	}
+	rejected_ += std::popcount(failed);
+	return failed;
+}
+
+/* The copy's distances are better than those of a compact index's codes, which are not read. A stale record would give
+ * a wrong bound, so such rows get none, and all are rescored. */
+void CopyWalk::collect(std::span<const packed::Measured> nodes)
+{
+	IndexReader &reader = search_->reader;
+	ArenaVector<FoundRow> &rows = search_->found.rows;
+	uint32 passed = 0, ids[kTogether], places[kTogether], count = 0;
+	const uint32 failed = search_->progress.wants.filter != ScanFilter::kNone ? apply_filter(nodes, &passed) : 0;
+	for (uint32 i = 0; i < nodes.size(); i++)
+		if ((failed >> i & 1) == 0 && nodes_.insert(nodes[i].node)) {
+			ids[count] = nodes[i].node;
+			places[count++] = i;
+		}
+	prefetch_node_pages(reader, {ids, count});
+	const uint32 first = rows.size();
+	const bool rescores = search_->query.rescore != RescoreFrom::kNothing;
+	for (const uint32 place : std::span(places, count)) {
+		const packed::Measured &node = nodes[place];
+		if (rescores) {
+			search_->layer.counters.nodes_visited++;
+			reader.graph.visit(node.node, [&](ConstNodeRecord record) {
+				add_rows(search_, {}, node.node, record.header(), {node.bounds.most, -kNoRange});
+			});
+		} else {
+			score_nodes(reader.graph, search_->query.core, search_->layer.counters, &node.node, 1,
+						collect_rows(search_));
+		}
+		if ((passed >> place & 1) != 0 && rows.size() > first && rows.back().row == node.row)
+			rows.back().has_passed = true;
+	}
+	if (rescores)
+		prefetch_value_pages(reader, {rows.begin() + first, rows.end()});
+}
+
+} /* namespace vecext::hnsw */

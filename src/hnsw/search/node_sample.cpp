@@ -1,0 +1,161 @@
+/*
+ * node_sample.cpp: the samples of sources.h. PostgreSQL has no statistics of distances, and those of a filter may be
+ * wrong, so a search draws random nodes. The same index and query always give the same answer.
+ */
+#include <algorithm>
+
+#include "hnsw/search/index_search.h"
+
+extern "C" {
+#include "access/table.h"
+}
+
+#include "pages/heap_values.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+/* A walk pays for about one row in twenty at most; so many nodes tell that apart from more. */
+constexpr uint32 kNodes = 64, kLeastNodes = 8, kEnoughWithin = 16;
+/* Many pages of an index hold values or upper levels, and no node. */
+constexpr uint32 kTriesPerNode = 8;
+constexpr uint32 kStandIns = 4;
+
+bool holds_rows(const NodeHeader &header)
+{
+	return header.state == NodeState::kLive && header.level == 0 && header.row_count > 0;
+}
+
+/* A place where a node may be, in an index of at least two blocks. */
+uint32 random_node(const IndexFormat &format, BlockNumber blocks, pg_prng_state *random)
+{
+	const auto block = static_cast<BlockNumber>(pg_prng_uint64_range(random, 1, blocks - 1));
+	const auto slot = static_cast<uint32>(pg_prng_uint64_range(random, 0, format.slots_per_page[0] - 1));
+	return node_id(format, block, slot);
+}
+
+bool read_node(PageGraph &graph, uint32 id, NodeHeader *header)
+{
+	return graph.visit(id, [header](ConstNodeRecord record) { *header = record.header(); }) && holds_rows(*header);
+}
+
+struct RangeSample {
+	IndexSearch *search;
+	float range;
+	BlockNumber blocks;
+	pg_prng_state random;
+	uint32 nodes, within;
+};
+
+RangeSample begin_sample(IndexSearch *search, float range)
+{
+	RangeSample sample = {search, range, RelationGetNumberOfBlocks(search->reader.index), {}, 0, 0};
+	pg_prng_seed(&sample.random, 0);
+	return sample;
+}
+
+/* Measures `count` more nodes from the search's query. */
+void measure_nodes(RangeSample *sample, uint32 count)
+{
+	IndexSearch *search = sample->search;
+	if (current_entry_point(search->reader, search->query) == kNoNode || sample->blocks < 2)
+		return;
+	const uint32 end = sample->nodes + count;
+	for (uint32 i = 0; i < count * kTriesPerNode && sample->nodes < end && sample->within < kEnoughWithin; i++) {
+		CHECK_FOR_INTERRUPTS();
+		const uint32 id = random_node(search->reader.handle->format, sample->blocks, &sample->random);
+		detail::visit_scored(search->reader.graph, id, [&](const NodeHeader &header, const void *value) {
+			if (!holds_rows(header))
+				return;
+			sample->nodes++;
+			sample->within += search->query.core.score({value, header.norm}) <= sample->range;
+		});
+	}
+}
+
+double share_of(const RangeSample &sample)
+{
+	if (sample.nodes < kLeastNodes)
+		return kUnknownShare;
+	return std::max(static_cast<double>(sample.within) / sample.nodes, kTightShare);
+}
+
+void measure_from_rows(RangeSample *sample, const MetaPage &meta)
+{
+	IndexSearch *search = sample->search;
+	if (!ActiveSnapshotSet() || meta.state.entry_point == kNoNode)
+		return;
+	Relation table = table_open(search->reader.index->rd_index->indrelid, NoLock); /* the query has locked it */
+	pages::HeapValues *values = pages::open_heap_values(table, search->reader.index, GetActiveSnapshot());
+	search->reader.graph.init(search->reader.index, search->reader.handle, search->reader.context);
+	for (uint32 i = 0, used = 0; i < kStandIns * kTriesPerNode && used < kStandIns; i++) {
+		NodeHeader header;
+		Datum query;
+		if (!read_node(search->reader.graph, random_node(meta.format, sample->blocks, &sample->random), &header) ||
+			!pages::fetch_heap_value(values, tid_of(header.rows[0]), &query))
+			continue;
+		search->given.value = {query, false};
+		prepare_source(search);
+		measure_nodes(sample, kNodes / kStandIns);
+		used++;
+	}
+	pages::close_heap_values(values);
+	table_close(table, NoLock);
+}
+
+} /* namespace */
+
+Drawn draw_node(IndexSearch *search)
+{
+	IndexReader &reader = search->reader;
+	NodeSample &sample = search->sample;
+	if (sample.blocks == 0) {
+		sample.blocks = RelationGetNumberOfBlocks(reader.index);
+		pg_prng_seed(&sample.random, search->stats->searches);
+		reader.graph.init(reader.index, reader.handle, reader.context);
+	}
+	if (sample.blocks < 2)
+		return Drawn::kNoNode;
+	const uint32 id = random_node(reader.handle->format, sample.blocks, &sample.random);
+	NodeHeader header = {};
+	if (!read_node(reader.graph, id, &header))
+		return Drawn::kNoNode;
+	const auto passes = [table = search->table](const RowId &row) {
+		return table->may_pass(tid_of(row)) && table->test(tid_of(row), false) == candidates::Verdict::kPasses;
+	};
+	if (std::none_of(header.rows, header.rows + header.row_count, passes))
+		return Drawn::kOther;
+	sample.drawn.add(id);
+	return Drawn::kMatch;
+}
+
+double share_within(IndexSearch *search, float range)
+{
+	RangeSample sample = begin_sample(search, range);
+	measure_nodes(&sample, kNodes);
+	return share_of(sample);
+}
+
+double sample_index(Oid index_id, bool by_cosine, const Const *query, double distance)
+{
+	Relation index = index_open(index_id, NoLock); /* the planner holds a lock */
+	candidates::SearchStats stats = {};
+	IndexSearch *search = create_search(index, nullptr, &stats);
+	MemoryContext caller = MemoryContextSwitchTo(search->reader.context);
+	begin_query(search, {.by_cosine = by_cosine});
+	RangeSample sample = begin_sample(search, graph_distance(search, distance));
+	if (query == nullptr) {
+		measure_from_rows(&sample, search->meta);
+	} else if (search->meta.state.entry_point != kNoNode) {
+		search->given.value = {query->constvalue, query->constisnull};
+		prepare_source(search);
+		measure_nodes(&sample, kNodes);
+	}
+	MemoryContextSwitchTo(caller);
+	destroy_search(search);
+	index_close(index, NoLock);
+	return share_of(sample);
+}
+
+} /* namespace vecext::hnsw */
