@@ -66,7 +66,7 @@ struct Candidate {
 	bool has_passed : 1 = false; /* the source has found it visible, and has tested the filter */
 
 	Distance lower_bound() const { return {lower, rank}; }
-	Distance upper_bound() const { return {lower + error, rank}; }
+	Distance upper_bound() const { return {error > 0 ? lower + error : lower, rank}; } /* keeps -0 */
 
 	void set_exact(Distance distance)
 	{

@@ -69,6 +69,8 @@ SELECT is(lines_of(statement), exact_lines_of(statement), statement) FROM unnest
 	'SELECT place FROM best ORDER BY d LIMIT (SELECT 12) FOR SHARE',
 	'SELECT place FROM best ORDER BY d LIMIT 0 FOR SHARE'
 	]) statement;
+SELECT is(lines_of(format('SELECT DISTINCT n FROM (SELECT count(*) n FROM best, generate_series(1, 3) GROUP BY d ORDER BY d LIMIT %s) s', k)),
+	'(3) ', 'a late group is whole, with LIMIT ' || k) FROM generate_series(9, 12) k;
 SET jit = off;
 SET enable_hashagg = off;
 SET enable_sort = off;

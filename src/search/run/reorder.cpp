@@ -3,6 +3,7 @@
  */
 #include <algorithm>
 #include <limits>
+#include <utility>
 
 #include "search/run/reorder.h"
 
@@ -102,6 +103,14 @@ bool begins_group(const ReorderState &state, TupleTableSlot *row, HTAB *hashes)
 	return !known;
 }
 
+bool is_late(ReorderState &state, TupleTableSlot *row)
+{
+	bool is_null = false;
+	const Datum key = slot_getattr(row, state.plan.key, &is_null);
+	return ApplySortComparator(key, is_null, state.last_key.value, state.last_key.isnull, &state.order) < 0;
+}
+
+/* It does not stop at a late row. A join may give more rows of that distance, which would be lost to their group. */
 void sort_first_rows(ReorderState &state)
 {
 	Oid collation = InvalidOid;
@@ -110,8 +119,12 @@ void sort_first_rows(ReorderState &state)
 							 &collation, &state.plan.nulls_first, work_mem, nullptr, TUPLESORT_NONE);
 	HTAB *groups = state.plan.group_columns != NIL ? create_group_hashes() : nullptr;
 	double missing = rows_to_sort(state);
-	while (TupleTableSlot *row = missing > 0 ? next_input(state) : nullptr) {
+	bool has_rows = false, was_late = false;
+	while (TupleTableSlot *row = missing > 0 || was_late ? next_input(state) : nullptr) {
 		CHECK_FOR_INTERRUPTS();
+		was_late = std::exchange(has_rows, true) && is_late(state, row);
+		if (!was_late)
+			state.last_key.value = slot_getattr(row, state.plan.key, &state.last_key.isnull);
 		if (groups == nullptr || begins_group(state, row, groups))
 			missing--;
 		tuplesort_puttupleslot(state.first_rows, row);
@@ -124,9 +137,7 @@ TupleTableSlot *next_in_order(ReorderState &state)
 {
 	while (TupleTableSlot *row = next_input(state)) {
 		CHECK_FOR_INTERRUPTS();
-		bool is_null = false;
-		const Datum key = slot_getattr(row, state.plan.key, &is_null);
-		if (ApplySortComparator(key, is_null, state.last_key.value, state.last_key.isnull, &state.order) >= 0)
+		if (!is_late(state, row))
 			return row;
 		if (!state.plan.keeps_all)
 			continue;
