@@ -101,6 +101,15 @@ TEST_F(StrategyChoice, ALaterBatchReadsASmallTable)
 	EXPECT_EQ(begin(600), Strategy::kTable);
 }
 
+TEST_F(StrategyChoice, AWalkResumesUntilReadingTheTableIsCheaper)
+{
+	situation.filtered = situation.has_bitmap = false;
+	given(1, 1);
+	ASSERT_EQ(begin(), Strategy::kGraph);
+	EXPECT_TRUE(resuming_pays(situation, choice, 15));
+	EXPECT_FALSE(resuming_pays(situation, choice, 500'000));
+}
+
 TEST_F(StrategyChoice, WithACopyMoreMatchesAreWorthABitmapOfAllOfThem)
 {
 	situation.has_copy = true;

@@ -73,18 +73,32 @@ void drop_graph_rows(FoundRows &found)
 	found.dead.clear();
 }
 
-uint64 rows_up_to_rank(const FoundRows &found, uint64 rank)
+namespace {
+
+/* The dead nodes up to the distance that has `rank` of the rows and of `others` before it. */
+uint64 count_dead(const FoundRows &found, std::span<const float> others, uint64 rank)
 {
-	const uint64 count = uint64{found.rows.size()} + found.dead.size();
+	const uint64 count = found.rows.size() + others.size();
 	if (found.dead.empty() || count <= rank)
-		return rank;
+		return found.dead.size();
 	auto *all = static_cast<float *>(palloc_extended(count * sizeof(float), MCXT_ALLOC_HUGE));
-	std::ranges::transform(found.rows, std::ranges::copy(found.dead, all).out, &FoundRow::distance);
+	std::ranges::transform(found.rows, std::ranges::copy(others, all).out, &FoundRow::distance);
 	std::nth_element(all, all + rank, all + count);
 	const float last = all[rank];
 	pfree(all);
-	const uint64 dead = std::ranges::count_if(found.dead, [last](float distance) { return distance <= last; });
-	return rank - std::min(dead, rank);
+	return std::ranges::count_if(found.dead, [last](float distance) { return distance <= last; });
+}
+
+} /* namespace */
+
+uint64 rows_up_to_rank(const FoundRows &found, uint64 rank)
+{
+	return rank - std::min(count_dead(found, {found.dead.begin(), found.dead.end()}, rank), rank);
+}
+
+uint64 dead_before_row(const FoundRows &found, uint64 rank)
+{
+	return count_dead(found, {}, rank);
 }
 
 } /* namespace vecext::hnsw */

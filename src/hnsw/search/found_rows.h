@@ -58,5 +58,7 @@ void drop_graph_rows(FoundRows &found);
 
 /* How many of the first `rank` rows and dead nodes are rows. Dead nodes use up a walk's effort as live ones do. */
 uint64 rows_up_to_rank(const FoundRows &found, uint64 rank);
+/* How many dead nodes lie among the first `rank` rows. */
+uint64 dead_before_row(const FoundRows &found, uint64 rank);
 
 } /* namespace vecext::hnsw */

@@ -222,9 +222,12 @@ private:
 			found_.rows.size() + found_.dead.size() <= wants_.trusted_rank)
 			return Stop::kIncomplete;
 		const uint64 missing = demand.k - std::min(demand.k, demand.found);
-		const uint64 rank = std::max(kGrowth * wants_.trusted_rank, demand.consumed + missing);
-		const uint64 ef = std::max(rank, rank * demand.look_ahead / 2);
-		if (ef > kMostEf)
+		const uint64 rows = std::max({kGrowth * demand.consumed, demand.consumed + missing, uint64{best_pending_}});
+		const uint64 dead = dead_before_row(found_, rows) * 3 / 2; /* the last beam has not met all */
+		const uint64 rank = std::max<uint64>(rows + dead, wants_.trusted_rank * 3 / 2);
+		/* A beam has two places for each unit of ef, and a dead node needs only one. */
+		const uint64 ef = std::max(rows, rows * demand.look_ahead / 2) + (rank - rows) / 2;
+		if (ef > kMostEf || current_meta().state.centre_version != search_->reader.handle->centre_version)
 			return Stop::kIncomplete;
 		wants_.trusted_rank = rank;
 		wants_.ef = wants_.k = ef;

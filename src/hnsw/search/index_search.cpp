@@ -181,6 +181,11 @@ void prepare_table_search(IndexSearch *search)
 
 void prepare_source(IndexSearch *search)
 {
+	/* A cursor may have waited through the merge that gave the index its centre. */
+	if (search->is_counted) {
+		search->meta = read_meta(search->reader.index);
+		hold_handle(search->reader, search->meta);
+	}
 	prepare_distances(search->reader, search->query, search->given.value);
 	search->reader.graph.init(search->reader.index, search->reader.handle, search->reader.context);
 	prepare_estimates(search->reader, search->query, search->meta);

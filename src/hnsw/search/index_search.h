@@ -39,7 +39,7 @@ struct IndexSearch {
 
 	/* Of one query. */
 	GraphQuery given;
-	MetaPage meta; /* when it began */
+	MetaPage meta; /* when it began, or when a later batch opened a source */
 	GraphWay way;  /* of the last source */
 	bool has_full_copy;
 	bool is_counted;

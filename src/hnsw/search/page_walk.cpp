@@ -48,7 +48,11 @@ bool blur_unordered_beam(IndexSearch *search, std::span<FoundRow> rows)
 	const auto near = rows.begin() + static_cast<ptrdiff_t>(rank) - 1;
 	std::ranges::partial_sort(rows, near + 1, {}, &FoundRow::distance);
 	const float error = (near->distance - near->bound) / kNodeCodeDeviations;
-	return measure_tight_group({near->distance, search->layer.beam.threshold(), error}, &search->query.core.estimator);
+	/* Behind many dead nodes, the first rows lie at the end of any beam. */
+	ArenaVector<float> &dead = search->found.dead;
+	std::ranges::sort(dead);
+	const float distance = dead.size() < rank ? near->distance : std::min(near->distance, dead[rank - 1]);
+	return measure_tight_group({distance, search->layer.beam.threshold(), error}, &search->query.core.estimator);
 }
 
 } /* namespace */

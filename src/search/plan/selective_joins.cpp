@@ -18,7 +18,7 @@ namespace vecext::search {
 
 namespace {
 
-/* Later batches walk on pages, look ahead and repeat the earlier ones. So each row takes about eight visits. */
+/* The planner cannot count on a packed copy. Beams on pages repeat the earlier ones, so a row takes about eight visits. */
 constexpr double kOperatorsPerLateRow = 8 * 200;
 
 struct SearchedRows {
