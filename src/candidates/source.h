@@ -59,6 +59,7 @@ struct Effort {
 	uint64 met;    /* entries */
 	uint32 found;  /* rows that passed */
 	uint32 within; /* entries within the range of the search */
+	uint64 dead;   /* entries without a visible row, which tell nothing about the filter */
 };
 
 /* A caller can stop between any two batches. A source whose batch has no bounded cost asks this on the way. */

@@ -53,10 +53,11 @@ SELECT cmp_ok(sum((scan_of(search('JOIN shown USING (id)', q))->'Nodes Visited')
 	2 * sum((scan_of(search('', q))->'Nodes Visited')::int), 'a join that keeps half visits less than twice the nodes')
 FROM query WHERE topic >= 5;
 
-SET vecext.enable_filtered_scan = off;
-SELECT cmp_ok(count(*)::int, '>=', 47, 'a plain index scan walks past dead nodes too')
-FROM trial, ids(statement) id WHERE name = 'deleted' AND id = ANY (truth);
-RESET vecext.enable_filtered_scan;
+CREATE FUNCTION plain_scan_keeps_recall(graph text) RETURNS text SET vecext.enable_filtered_scan = off BEGIN ATOMIC
+	SELECT cmp_ok(count(*)::int, '>=', 47, graph || ': a plain index scan walks past dead nodes too')
+	FROM trial, ids(statement) id WHERE name = 'deleted' AND id = ANY (truth);
+END;
+SELECT plain_scan_keeps_recall('copy');
 
 -- Only the best pending rows are known at first. The others are merged while the search waits.
 INSERT INTO note SELECT 20000 + i, q + ARRAY(SELECT (random() - 0.5) * 0.4 FROM generate_series(1, 128) WHERE i > 0)::vector
@@ -70,11 +71,32 @@ DELETE FROM note WHERE id > 20000;
 
 ALTER INDEX note_v SET (copy = off);
 SELECT keeps_recall('pages');
+SELECT plain_scan_keeps_recall('pages');
 SELECT resumes('pages (copy is off)');
 
 ALTER INDEX note_v RESET (copy);
 SET hnsw.debug_lean_copy = on;
 SELECT keeps_recall('lean copy');
 SELECT resumes('lean copy');
+SELECT plain_scan_keeps_recall('lean copy');
+
+BEGIN;
+SET LOCAL hnsw.use_copy = off;
+DELETE FROM note WHERE id IN (SELECT id FROM note ORDER BY v <=> (SELECT q FROM query WHERE topic = 8) LIMIT 150);
+SELECT doesnt_match(scan_of(search('WHERE id / 10 % 10 <> 0', q))->>'Strategy', 'exact', 'invisible rows do not make a filter look rare')
+FROM query WHERE topic = 8;
+COMMIT;
+
+CREATE TABLE fresh (LIKE note) WITH (autovacuum_enabled = off);
+CREATE INDEX fresh_v ON fresh USING hnsw (v vector_cosine_ops);
+INSERT INTO fresh TABLE note LIMIT 400;
+SET enable_seqscan = off;
+SET hnsw.iterative_scan = relaxed_order;
+BEGIN;
+DECLARE waiting CURSOR FOR SELECT id FROM fresh ORDER BY v <=> (SELECT q FROM query LIMIT 1);
+MOVE 5 waiting;
+SELECT is(hnsw_merge('fresh_v')::int, 400, 'the first merge runs behind an iterative scan');
+SELECT is(count(*)::int, 395, 'which still returns all rows') FROM ids('FETCH ALL waiting');
+COMMIT;
 
 SELECT * FROM finish();

@@ -104,6 +104,12 @@ bool CopyWalk::resume(const candidates::Demand &demand)
 	return run_round(*copy, std::max<uint64>(promised_ef(search_->progress.wants), demand.k * demand.look_ahead));
 }
 
+bool CopyWalk::walk_to_rank(uint32 rank)
+{
+	rank_ = std::max(rank_, rank);
+	return resume({});
+}
+
 /* A lean walk ranks by estimates, so it settles a number of rows and no distance. */
 candidates::BatchEnd CopyWalk::settled() const
 {

@@ -18,6 +18,7 @@ public:
 	/* Each runs a round. False if the scan must read pages instead; IndexSearch::way says why. */
 	bool begin(IndexSearch *search);
 	bool resume(const candidates::Demand &demand);
+	bool walk_to_rank(uint32 rank);
 
 	/* Chooses the rank of the next round. False if there is none. */
 	bool raise_rank(const candidates::Demand &demand);

@@ -96,8 +96,12 @@ private:
 		const float margin = query.by_operator.margin;
 		candidates::Candidate candidate = {.tid = tid_of(row), .has_passed = true};
 		if (estimate > layer_.matching.threshold() + 2 * margin || estimate > estimated_range_ ||
-			!table_.may_pass(candidate.tid) || table_.test(candidate.tid, false) != candidates::Verdict::kPasses)
+			!table_.may_pass(candidate.tid))
 			return false;
+		if (const auto verdict = table_.test(candidate.tid, false); verdict != candidates::Verdict::kPasses) {
+			invisible_rows_ += verdict != candidates::Verdict::kRejected;
+			return false;
+		}
 		if (query.rescore != RescoreFrom::kNothing || request_.by_operator != nullptr ||
 			!set_interval(search_, {estimate - margin, search_->given.is_ordered ? 2 * margin : 0}, candidate)) {
 			search_->stats->distances++;
@@ -113,10 +117,14 @@ private:
 	auto acceptor()
 	{
 		return [this](uint32 id, const NodeHeader &header, float distance) {
-			uint32 matches = 0;
-			if (header.state == NodeState::kLive && header.level == 0)
-				for (int i = 0; i < header.row_count; i++)
-					matches += is_wanted(search_->reader, header, i, pending_) && accept_row(header.rows[i], distance);
+			uint32 matches = 0, rows = 0;
+			invisible_rows_ = 0;
+			for (int i = 0; header.state == NodeState::kLive && header.level == 0 && i < header.row_count; i++)
+				if (is_wanted(search_->reader, header, i, pending_)) {
+					rows++;
+					matches += accept_row(header.rows[i], distance);
+				}
+			dead_nodes_ += invisible_rows_ == rows;
 			if (matches > 0)
 				search_->sample.met.add(id);
 			return matches;
@@ -167,7 +175,11 @@ private:
 		rows_->resize(rows_->size() - std::ranges::unique(*rows_, {}, key).size());
 	}
 
-	candidates::Effort effort_so_far() const { return {layer_.counters.nodes_visited, rows_->size(), layer_.within}; }
+	candidates::Effort effort_so_far() const
+	{
+		const uint64 met = layer_.counters.nodes_visited;
+		return {met, rows_->size(), layer_.within, std::min(dead_nodes_, met)};
+	}
 
 	void enter(std::span<const uint32> ids)
 	{
@@ -195,6 +207,7 @@ private:
 		const WalkThrough among =
 			request_.over == WalkOver::kDenseMatches ? WalkThrough::kMatchesAndFarther : WalkThrough::kMatchesAndNext;
 		rows_->clear();
+		dead_nodes_ = 0;
 		estimated_range_ = range_of_estimates(search_, request_.range);
 		layer_ = {};
 		layer_.init(arena, reader.handle->layouts[0], request_.ef, is_among ? request_.ef_of_matches : candidate_count,
@@ -234,6 +247,8 @@ private:
 	ArenaVector<candidates::Candidate> *rows_ = nullptr;
 	ArenaVector<uint64> pending_; /* sorted keys of the pending rows that were measured */
 	FilteredLayerSearch layer_ = {};
+	uint64 dead_nodes_ = 0;
+	uint32 invisible_rows_ = 0; /* of the current node */
 	float estimated_range_ = 0; /* the range for estimates by nodes' codes, which err */
 	double squared_errors_ = 0; /* of the estimates of the rows */
 	bool has_ended_ = true;     /* by itself */

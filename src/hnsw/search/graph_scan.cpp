@@ -26,6 +26,8 @@ using candidates::Demand;
 using candidates::Precision;
 using candidates::Stop;
 
+constexpr uint64 kMostEf = 4000; /* of a beam that is widened */
+
 /* By how many standard deviations an estimate is trusted, where that is less than usual; else 0. Each row that is
  * measured in the table may cost a read from the disk. In a large graph the walk itself misses more rows than narrower
  * bounds do, unless its beam is wide. */
@@ -142,12 +144,30 @@ private:
 		/* Pending rows may have moved into the graph since the metapage was read, even into an empty one. */
 		if (!copy_.begin(search_))
 			walk_pages(search_, lacks_pending_ || meta.state.entry_point == kNoNode ? current_meta() : meta);
+		if (wants_.k == 0 && wants_.iteration == IterativeScan::kOff && search_->way != GraphWay::kCopy)
+			pass_dead_nodes();
 		if (!lacks_pending_ || add_pending(found_, pending, rivals_of_pending(), {}))
 			return;
 		drop_graph_rows(found_);
 		search_->progress.beams = 0;
 		if (!copy_.begin(search_))
 			walk_pages(search_, current_meta());
+	}
+
+	/* Without a full copy, a plain index scan has only one batch. So that one makes room for the dead nodes. */
+	void pass_dead_nodes()
+	{
+		const uint32 ef = wants_.ef;
+		for (uint64 room = ef / 2; room < kMostEf;) {
+			const uint64 dead = dead_before_row(found_, kLeastRank);
+			if (dead <= room)
+				return;
+			room = std::min(dead * 3 / 2, kMostEf);
+			if (is_in_copy() && copy_.walk_to_rank(ef + room))
+				continue;
+			wants_.ef = 2 * uint64{ef} + room;
+			walk_pages(search_, current_meta());
+		}
 	}
 
 	/* Distances that pending rows must beat. Of the nodes that a full copy measured, only the best gave rows. */
@@ -217,7 +237,7 @@ private:
 	/* A beam forgets what it had no room for, so a wider one starts from the top. Its rows are not measured again. */
 	Stop widen_beam(const Demand &demand)
 	{
-		constexpr uint64 kGrowth = 3, kMostEf = 4000;
+		constexpr uint64 kGrowth = 3;
 		if (!is_resumable(wants_) || wants_.filter != ScanFilter::kNone ||
 			found_.rows.size() + found_.dead.size() <= wants_.trusted_rank)
 			return Stop::kIncomplete;
@@ -242,11 +262,10 @@ private:
 		if (!may_continue(search_->reader, search_->progress))
 			return Stop::kIncomplete;
 		if (demand.consumed >= wants_.ef)
-			complete_pending();
+			must_sweep_ |= !complete_pending();
 		continue_on_pages(search_);
 		if (search_->progress.exhausted) {
-			complete_pending();
-			if (sweep_pays(search_))
+			if (!complete_pending() || must_sweep_ || sweep_pays(search_))
 				sweep(search_);
 		}
 		return Stop::kNone;
@@ -313,6 +332,7 @@ private:
 	bool has_begun_ = false;
 	uint32 best_pending_;       /* the first batch has the pending rows that are among so many nearest */
 	bool lacks_pending_ = true; /* there may be others */
+	bool must_sweep_ = false;   /* some of those were merged behind an iterative scan */
 	float deviations_;
 	uint32 tied_node_ = kNoNode; /* of the last near tie that was read from the table */
 	double tied_distance_ = 0;

@@ -103,6 +103,7 @@ bool take_group(FilteredSearch &search, uint64 missing)
 	for (const candidates::Candidate &row : std::span(group, count)) {
 		const auto verdict = row.has_passed ? candidates::Verdict::kPasses : search.table->test(row.tid, false);
 		search.rescorer.source()->report(row, verdict);
+		search.rejected += verdict == candidates::Verdict::kRejected;
 		if (verdict != candidates::Verdict::kPasses)
 			continue;
 		search.batch.rows.push_back({row.upper_bound().value, row.has_passed ? row.tid : search.table->probe->tts_tid,
@@ -157,7 +158,7 @@ void begin_source(FilteredSearch &search, candidates::CandidateSource *source, c
 {
 	search.rescorer.begin(source, late_rows);
 	search.batch.rows.clear();
-	search.found = 0;
+	search.found = search.rejected = 0;
 }
 
 candidates::Stop take_rows(FilteredSearch &search, candidates::Demand demand, uint64 enough,
@@ -181,7 +182,9 @@ candidates::Stop take_rows(FilteredSearch &search, candidates::Demand demand, ui
 
 candidates::Effort effort_of_source(const FilteredSearch &search)
 {
-	return {search.rescorer.source()->effort.met + search.rescorer.consumed(), static_cast<uint32>(search.found), 0};
+	const uint64 consumed = search.rescorer.consumed();
+	return {search.rescorer.source()->effort.met + consumed, static_cast<uint32>(search.found), 0,
+			consumed - search.found - search.rejected};
 }
 
 } /* namespace vecext::search */

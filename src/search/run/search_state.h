@@ -145,7 +145,7 @@ struct FilteredSearch {
 	/* Until another strategy or source takes over. */
 	Strategy strategy;
 	candidates::Rescorer rescorer;
-	uint64 found;                                               /* rows of the source that have passed */
+	uint64 found, rejected;                                     /* rows of the source, by the filter */
 	candidates::Candidate group[pg::HeapReader::kPrefetchRows]; /* that are being tested */
 };
 

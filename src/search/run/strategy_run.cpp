@@ -42,7 +42,7 @@ public:
 		const auto checked = static_cast<double>(stats_.rows_checked - checked_before_);
 		return met * costs.record + checked * costs.fetch >= limit_ ||
 			   (expects_matches_ && effort.found < graph_.choice.wanted &&
-				are_far_fewer(effort.found, met * graph_.expected_share));
+				are_far_fewer(effort.found, (met - static_cast<double>(effort.dead)) * graph_.expected_share));
 	}
 
 private:
@@ -169,7 +169,10 @@ bool search_graph(FilteredSearch &search, GraphState &graph, Probes &probes, Att
 	Stop stop = begins_with_scan(graph) ? scan_graph(search, graph, &effort) : Stop::kIncomplete;
 	if (stop == Stop::kIncomplete)
 		stop = walk_graph(search, graph, probes, &effort);
-	*attempt = {.ended = stop != Stop::kOverBudget, .found = effort.found, .met = effort.met, .within = effort.within};
+	*attempt = {.ended = stop != Stop::kOverBudget,
+				.found = effort.found,
+				.met = effort.met - effort.dead,
+				.within = effort.within};
 	search.batch.complete = stop == Stop::kComplete && !graph.coverage.nan_rows;
 	if (stop != Stop::kNone)
 		return search.batch.complete;
