@@ -58,7 +58,9 @@ def renew_identifier(directory: str) -> None:
 
 
 def main(arguments: list[str]) -> None:
-    if not arguments or not arguments[0].startswith("--pgdata=") or os.stat(TEMPLATES).st_uid != os.geteuid():
+    # A stage that was made from the shared one has this program, but no templates.
+    owns_templates = os.path.isdir(TEMPLATES) and os.stat(TEMPLATES).st_uid == os.geteuid()
+    if not (owns_templates and arguments and arguments[0].startswith("--pgdata=")):
         os.execv(REAL, [REAL, *arguments])
     directory = arguments[0].removeprefix("--pgdata=")
     run("/bin/cp", "-rT", template_for(arguments[1:]), directory)

@@ -21,7 +21,7 @@ flock 7
 rel() { realpath -m --relative-to=/ "$1"; }
 programs=$stage/$(rel "$bindir") libraries=$stage/$(rel "$pkglib") shared=$stage/$(rel "$share")
 mkdir -p "$programs" "$libraries" "$shared/extension"
-cp -Lu "$bindir"/* "$programs"
+find -L "$bindir" -maxdepth 1 -type f -exec cp -Lu -t "$programs" {} +
 
 link_missing() { # FROM TO
 	local file missing=()
