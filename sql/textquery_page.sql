@@ -130,6 +130,7 @@ SELECT sqlstate($$SELECT to_textquery('a', 'spread_body')$$);
 RESET ROLE;
 -- The limit of 2,000 entries is for all of them. Beyond it, only a sample of rows is read.
 BEGIN;
+SET LOCAL vecext.storage_shortcuts = off; -- or pages in remembered buffers would not be counted
 SELECT pg_stat_get_xact_blocks_fetched('odd'::regclass) AS blocks \gset
 SELECT to_textquery('a', 'spread_body') IS NOT NULL;
 SELECT pg_stat_get_xact_blocks_fetched('odd'::regclass) - :blocks BETWEEN 1 AND 40, pg_relation_size('odd') / 8192 > 60;
