@@ -3,23 +3,7 @@
 -- dimensions, a zero, elements; big-endian
 SELECT vector_send('[1,-2,0.5]'), halfvec_send('[1,-2,0.5]');
 
--- Puts `message` into a binary COPY file and reads it as a value of `type`.
-CREATE FUNCTION receive(type text, message bytea) RETURNS text LANGUAGE plpgsql AS $$
-DECLARE
-	file oid := lo_from_bytea(0, '\x5047434f50590aff0d0a0000000000000000000001'::bytea || int4send(length(message)) || message || '\xffff');
-	value text;
-BEGIN
-	PERFORM lo_export(file, 'vecext_dense_binary');
-	PERFORM lo_unlink(file);
-	EXECUTE format('CREATE TEMP TABLE received (v %s)', type);
-	COPY received FROM 'vecext_dense_binary' (FORMAT binary);
-	SELECT v::text INTO value FROM received;
-	DROP TABLE received;
-	RETURN value;
-EXCEPTION WHEN OTHERS THEN
-	RETURN SQLSTATE || ': ' || SQLERRM;
-END
-$$;
+\i sql/helpers/receive.sql
 
 SELECT receive('vector', '\x000200003f800000c0000000');
 SELECT receive('vector(2)', '\x000200003f800000c0000000');

@@ -35,50 +35,13 @@ CREATE FUNCTION sample_bits(i int, len int) RETURNS bit varying LANGUAGE sql IMM
 $$;
 CREATE FUNCTION sample_queries(len int) RETURNS varbit[] LANGUAGE sql IMMUTABLE
 	RETURN ARRAY(SELECT sample_bits(100000 + i, len) FROM generate_series(1, 10) i);
-CREATE FUNCTION disagreements(op text, queries varbit[], k int) RETURNS bigint LANGUAGE plpgsql AS $$
-DECLARE
-	query text := format('SELECT array_agg(d) FROM (SELECT (val %1$s $1::bit(%3$s))::float4 AS d FROM s
-		WHERE val IS NOT NULL ORDER BY val %1$s $1::bit(%3$s) LIMIT %2$s) q', op, k, length(queries[1]));
-	by_index float4[];
-	by_scan float4[];
-	wrong bigint := 0;
-BEGIN
-	FOR i IN 1..cardinality(queries) LOOP
-		SET LOCAL enable_seqscan = off;
-		SET LOCAL enable_indexscan = on;
-		EXECUTE query INTO by_index USING queries[i];
-		SET LOCAL enable_seqscan = on;
-		SET LOCAL enable_indexscan = off;
-		EXECUTE query INTO by_scan USING queries[i];
-		IF cardinality(by_index) <> cardinality(by_scan) OR EXISTS (
-			SELECT FROM unnest(by_index, by_scan) AS d (a, b) WHERE abs(a - b) > 1e-5 * (abs(b) + 1)) THEN
-			wrong := wrong + 1;
-		END IF;
-	END LOOP;
-	RETURN wrong;
-END
-$$;
+\i sql/helpers/agreement.sql
 CREATE FUNCTION try_length(len int, rows int) RETURNS TABLE (op text, opclass text, values_in text,
-	built bigint, pending bigint, merged bigint, faults bigint) LANGUAGE plpgsql AS $$
-DECLARE
-	queries varbit[] := sample_queries(len);
-BEGIN
-	FOR op, opclass IN VALUES ('<~>', 'bit_hamming_ops'), ('<%>', 'bit_jaccard_ops') LOOP
-		EXECUTE format('CREATE TABLE s (id int, val bit(%s))', len);
-		INSERT INTO s SELECT i, sample_bits(i, len)::bit varying FROM generate_series(1, rows) i;
-		EXECUTE format('CREATE INDEX s_idx ON s USING hnsw (val %s)', opclass);
-		SELECT h.values_in INTO try_length.values_in FROM hnsw_stats('s_idx') h;
-		built := disagreements(op, queries, 20);
-		INSERT INTO s SELECT i, sample_bits(i, len) FROM generate_series(rows + 1, rows * 3 / 2) i;
-		INSERT INTO s VALUES (0, NULL);
-		pending := disagreements(op, queries, 20);
-		PERFORM hnsw_merge('s_idx');
-		merged := disagreements(op, queries, 20);
-		SELECT count(*) FROM hnsw_check('s_idx', exclusive => true) c WHERE c.level = 'error' INTO faults;
-		DROP TABLE s;
-		RETURN NEXT;
-	END LOOP;
-END
+	built bigint, pending bigint, merged bigint, faults bigint) LANGUAGE sql AS $$
+	SELECT op, opclass, values_in, built, pending, merged, faults
+	FROM (VALUES ('<~>', 'bit_hamming_ops'), ('<%>', 'bit_jaccard_ops')) classes (op, opclass),
+		try_index(format('bit(%s)', len), op, opclass,
+			ARRAY(SELECT sample_bits(i, len) FROM generate_series(1, rows * 3 / 2) i), sample_queries(len)) t
 $$;
 SET hnsw.ef_search = 1000;
 SELECT * FROM try_length(13, 200);
@@ -102,4 +65,4 @@ CREATE INDEX ON t USING hnsw (varied bit_hamming_ops);
 CREATE INDEX ON t USING hnsw (bits bit_hamming_ops);
 CREATE INDEX ON t USING hnsw ((bits::bit(5)) bit_hamming_ops) WITH (code_bits = 1);
 DROP TABLE t;
-DROP FUNCTION try_length, disagreements, sample_queries, sample_bits;
+DROP FUNCTION try_length, try_index, disagreements, sample_queries, sample_bits;

@@ -51,51 +51,14 @@ CREATE FUNCTION sample_halfvec(i int, dims int) RETURNS halfvec LANGUAGE sql IMM
 $$;
 CREATE FUNCTION sample_queries(dims int) RETURNS halfvec[] LANGUAGE sql IMMUTABLE
 	RETURN ARRAY(SELECT sample_halfvec(100000 + i, dims) FROM generate_series(1, 10) i);
-CREATE FUNCTION disagreements(op text, queries halfvec[], k int) RETURNS bigint LANGUAGE plpgsql AS $$
-DECLARE
-	query text := format('SELECT array_agg(d) FROM (SELECT (val %1$s $1)::float4 AS d FROM s
-		WHERE val IS NOT NULL ORDER BY val %1$s $1 LIMIT %2$s) q', op, k);
-	by_index float4[];
-	by_scan float4[];
-	wrong bigint := 0;
-BEGIN
-	FOR i IN 1..cardinality(queries) LOOP
-		SET LOCAL enable_seqscan = off;
-		SET LOCAL enable_indexscan = on;
-		EXECUTE query INTO by_index USING queries[i];
-		SET LOCAL enable_seqscan = on;
-		SET LOCAL enable_indexscan = off;
-		EXECUTE query INTO by_scan USING queries[i];
-		IF cardinality(by_index) <> cardinality(by_scan) OR EXISTS (
-			SELECT FROM unnest(by_index, by_scan) AS d (a, b) WHERE abs(a - b) > 1e-5 * (abs(b) + 1)) THEN
-			wrong := wrong + 1;
-		END IF;
-	END LOOP;
-	RETURN wrong;
-END
-$$;
+\i sql/helpers/agreement.sql
 CREATE FUNCTION try_layout(dims int, rows int) RETURNS TABLE (op text, opclass text, code_bits int, values_in text,
-	built bigint, pending bigint, merged bigint, faults bigint) LANGUAGE plpgsql AS $$
-DECLARE
-	queries halfvec[] := sample_queries(dims);
-BEGIN
-	FOR op, opclass IN VALUES ('<->', 'halfvec_l2_ops'), ('<#>', 'halfvec_ip_ops'), ('<=>', 'halfvec_cosine_ops'),
-			('<+>', 'halfvec_l1_ops') LOOP
-		EXECUTE format('CREATE TABLE s (id int, val halfvec(%s))', dims);
-		INSERT INTO s SELECT i, sample_halfvec(i, dims) FROM generate_series(1, rows) i;
-		EXECUTE format('CREATE INDEX s_idx ON s USING hnsw (val %s)', opclass);
-		SELECT h.code_bits, h.values_in INTO try_layout.code_bits, try_layout.values_in FROM hnsw_stats('s_idx') h;
-		built := disagreements(op, queries, 20);
-		INSERT INTO s SELECT i, sample_halfvec(i, dims) FROM generate_series(rows + 1, rows * 3 / 2) i;
-		INSERT INTO s VALUES (0, NULL);
-		pending := disagreements(op, queries, 20);
-		PERFORM hnsw_merge('s_idx');
-		merged := disagreements(op, queries, 20);
-		SELECT count(*) FROM hnsw_check('s_idx', exclusive => true) c WHERE c.level = 'error' INTO faults;
-		DROP TABLE s;
-		RETURN NEXT;
-	END LOOP;
-END
+	built bigint, pending bigint, merged bigint, faults bigint) LANGUAGE sql AS $$
+	SELECT op, opclass, t.*
+	FROM (VALUES ('<->', 'halfvec_l2_ops'), ('<#>', 'halfvec_ip_ops'), ('<=>', 'halfvec_cosine_ops'),
+			('<+>', 'halfvec_l1_ops')) classes (op, opclass),
+		try_index(format('halfvec(%s)', dims), op, opclass,
+			ARRAY(SELECT sample_halfvec(i, dims) FROM generate_series(1, rows * 3 / 2) i), sample_queries(dims)) t
 $$;
 SET hnsw.ef_search = 1000;
 SELECT * FROM try_layout(3, 100);
@@ -112,7 +75,7 @@ INSERT INTO s SELECT i, sample_halfvec(i, 96) FROM generate_series(1, 40) i;
 SELECT hnsw_merge('s_idx');
 SELECT layout, exact, nodes, pending_rows FROM hnsw_stats('s_idx');
 SET hnsw.rescore = off;
-SELECT disagreements('<->', sample_queries(96), 20);
+SELECT disagreements('s', '<->', sample_queries(96), 20);
 RESET hnsw.rescore;
 DROP TABLE s;
 
@@ -127,4 +90,4 @@ DROP TABLE t;
 CREATE TABLE t (val halfvec);
 CREATE INDEX ON t USING hnsw (val halfvec_l2_ops);
 DROP TABLE t;
-DROP FUNCTION try_layout, disagreements, sample_queries, sample_halfvec;
+DROP FUNCTION try_layout, try_index, disagreements, sample_queries, sample_halfvec;

@@ -54,50 +54,14 @@ CREATE FUNCTION sample_sparsevec(i int, dims int, most int) RETURNS sparsevec LA
 $$;
 CREATE FUNCTION sample_queries(dims int, most int) RETURNS sparsevec[] LANGUAGE sql IMMUTABLE
 	RETURN ARRAY(SELECT sample_sparsevec(100000 + i, dims, most) FROM generate_series(1, 10) i);
-CREATE FUNCTION disagreements(op text, queries sparsevec[], k int) RETURNS bigint LANGUAGE plpgsql AS $$
-DECLARE
-	query text := format('SELECT array_agg(d) FROM (SELECT (val %1$s $1)::float4 AS d FROM s
-		WHERE val IS NOT NULL ORDER BY val %1$s $1 LIMIT %2$s) q', op, k);
-	by_index float4[];
-	by_scan float4[];
-	wrong bigint := 0;
-BEGIN
-	FOR i IN 1..cardinality(queries) LOOP
-		SET LOCAL enable_seqscan = off;
-		SET LOCAL enable_indexscan = on;
-		EXECUTE query INTO by_index USING queries[i];
-		SET LOCAL enable_seqscan = on;
-		SET LOCAL enable_indexscan = off;
-		EXECUTE query INTO by_scan USING queries[i];
-		IF cardinality(by_index) <> cardinality(by_scan) OR EXISTS (
-			SELECT FROM unnest(by_index, by_scan) AS d (a, b) WHERE abs(a - b) > 1e-5 * (abs(b) + 1)) THEN
-			wrong := wrong + 1;
-		END IF;
-	END LOOP;
-	RETURN wrong;
-END
-$$;
+\i sql/helpers/agreement.sql
 CREATE FUNCTION try_size(dims int, most int, rows int) RETURNS TABLE (op text, opclass text,
-	built bigint, pending bigint, merged bigint, faults bigint) LANGUAGE plpgsql AS $$
-DECLARE
-	queries sparsevec[] := sample_queries(dims, most);
-BEGIN
-	FOR op, opclass IN VALUES ('<->', 'sparsevec_l2_ops'), ('<#>', 'sparsevec_ip_ops'), ('<=>', 'sparsevec_cosine_ops'),
-			('<+>', 'sparsevec_l1_ops') LOOP
-		EXECUTE format('CREATE TABLE s (id int, val sparsevec(%s))', dims);
-		INSERT INTO s SELECT i, sample_sparsevec(i, dims, most) FROM generate_series(1, rows) i;
-		EXECUTE format('CREATE INDEX s_idx ON s USING hnsw (val %s)', opclass);
-		built := disagreements(op, queries, 20);
-		INSERT INTO s SELECT i, sample_sparsevec(i, dims, most) FROM generate_series(rows + 1, rows * 3 / 2) i;
-		INSERT INTO s VALUES (0, NULL);
-		pending := disagreements(op, queries, 20);
-		PERFORM hnsw_merge('s_idx');
-		merged := disagreements(op, queries, 20);
-		SELECT count(*) FROM hnsw_check('s_idx', exclusive => true) c WHERE c.level = 'error' INTO faults;
-		DROP TABLE s;
-		RETURN NEXT;
-	END LOOP;
-END
+	built bigint, pending bigint, merged bigint, faults bigint) LANGUAGE sql AS $$
+	SELECT op, opclass, built, pending, merged, faults
+	FROM (VALUES ('<->', 'sparsevec_l2_ops'), ('<#>', 'sparsevec_ip_ops'), ('<=>', 'sparsevec_cosine_ops'),
+			('<+>', 'sparsevec_l1_ops')) classes (op, opclass),
+		try_index(format('sparsevec(%s)', dims), op, opclass,
+			ARRAY(SELECT sample_sparsevec(i, dims, most) FROM generate_series(1, rows * 3 / 2) i), sample_queries(dims, most)) t
 $$;
 SET hnsw.ef_search = 1000;
 SELECT * FROM try_size(20, 10, 200);
@@ -133,4 +97,4 @@ INSERT INTO t SELECT ('{' || string_agg(i || ':1', ',') || '}/1000000000')::spar
 SELECT count(*) FROM (SELECT * FROM t ORDER BY val::sparsevec(1000000000) <-> '{}/1000000000' LIMIT 1) q;
 SELECT * FROM t ORDER BY val::sparsevec(1000000000) <-> '{}/3' LIMIT 1;
 DROP TABLE t;
-DROP FUNCTION try_size, disagreements, sample_queries, sample_sparsevec;
+DROP FUNCTION try_size, try_index, disagreements, sample_queries, sample_sparsevec;

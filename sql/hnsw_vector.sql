@@ -71,60 +71,18 @@ $$;
 CREATE FUNCTION sample_queries(dims int) RETURNS vector[] LANGUAGE sql IMMUTABLE
 	RETURN ARRAY(SELECT sample_vector(100000 + i, dims) FROM generate_series(1, 10) i);
 
--- The k smallest distances to several queries, by the index and without it: how
--- many queries differ? A row is its distance, since rows may tie, and that may be
--- rounded another way in the index. ef_search is that of the session.
-CREATE FUNCTION disagreements(tab regclass, col text, op text, queries vector[], k int) RETURNS bigint LANGUAGE plpgsql AS $$
-DECLARE
-	query text := format('SELECT array_agg(d) FROM (SELECT (%1$s %2$s $1)::float4 AS d FROM %3$s
-		WHERE %1$s IS NOT NULL ORDER BY %1$s %2$s $1 LIMIT %4$s) q', col, op, tab, k);
-	by_index float4[];
-	by_scan float4[];
-	wrong bigint := 0;
-BEGIN
-	FOR i IN 1..cardinality(queries) LOOP
-		SET LOCAL enable_seqscan = off;
-		SET LOCAL enable_indexscan = on;
-		EXECUTE query INTO by_index USING queries[i];
-		SET LOCAL enable_seqscan = on;
-		SET LOCAL enable_indexscan = off;
-		EXECUTE query INTO by_scan USING queries[i];
-		IF cardinality(by_index) <> cardinality(by_scan) OR EXISTS (
-			SELECT FROM unnest(by_index, by_scan) AS d (a, b) WHERE abs(a - b) > 1e-5 * (abs(b) + 1)) THEN
-			wrong := wrong + 1;
-		END IF;
-	END LOOP;
-	SET LOCAL enable_seqscan = off;
-	SET LOCAL enable_indexscan = on;
-	RETURN wrong;
-END
-$$;
+\i sql/helpers/agreement.sql
 
 -- Agreement in every layout: plain records, codes of 4, 2 and 1 bits, values on
 -- pages of their own, values of several pages.
 CREATE FUNCTION try_layout(dims int, rows int, options text DEFAULT 'layout = auto') RETURNS TABLE (op text, opclass text, code_bits int, values_in text,
-	built bigint, pending bigint, merged bigint, faults bigint) LANGUAGE plpgsql AS $$
-DECLARE
-	queries vector[] := sample_queries(dims);
-BEGIN
-	FOR op, opclass IN VALUES ('<->', 'vector_l2_ops'), ('<#>', 'vector_ip_ops'), ('<=>', 'vector_cosine_ops'),
-			('<+>', 'vector_l1_ops') LOOP
-		EXECUTE format('CREATE TABLE s (id int, val vector(%s))', dims);
-		INSERT INTO s SELECT i, sample_vector(i, dims) FROM generate_series(1, rows) i;
-		EXECUTE format('CREATE INDEX s_idx ON s USING hnsw (val %s) WITH (%s)', opclass,
-			CASE op WHEN '<+>' THEN 'layout = auto' ELSE options END);
-		SELECT h.code_bits, h.values_in INTO try_layout.code_bits, try_layout.values_in FROM hnsw_stats('s_idx') h;
-		built := disagreements('s', 'val', op, queries, 20);
-		INSERT INTO s SELECT i, sample_vector(i, dims) FROM generate_series(rows + 1, rows * 3 / 2) i;
-		INSERT INTO s VALUES (0, NULL);
-		pending := disagreements('s', 'val', op, queries, 20);
-		PERFORM hnsw_merge('s_idx');
-		merged := disagreements('s', 'val', op, queries, 20);
-		SELECT count(*) FROM hnsw_check('s_idx', exclusive => true) c WHERE c.level = 'error' INTO faults;
-		DROP TABLE s;
-		RETURN NEXT;
-	END LOOP;
-END
+	built bigint, pending bigint, merged bigint, faults bigint) LANGUAGE sql AS $$
+	SELECT op, opclass, t.*
+	FROM (VALUES ('<->', 'vector_l2_ops'), ('<#>', 'vector_ip_ops'), ('<=>', 'vector_cosine_ops'),
+			('<+>', 'vector_l1_ops')) classes (op, opclass),
+		try_index(format('vector(%s)', dims), op, opclass,
+			ARRAY(SELECT sample_vector(i, dims) FROM generate_series(1, rows * 3 / 2) i), sample_queries(dims),
+			CASE op WHEN '<+>' THEN 'layout = auto' ELSE options END) t
 $$;
 SET hnsw.ef_search = 1000;
 SELECT * FROM try_layout(3, 100);
@@ -174,7 +132,7 @@ CREATE INDEX t_idx ON t USING hnsw (val vector_l2_ops) WITH (pending_limit = 0);
 INSERT INTO t SELECT i, sample_vector(i, 3) FROM generate_series(1, 200) i;
 SELECT nodes, pending_rows FROM hnsw_stats('t_idx');
 SET hnsw.ef_search = 200;
-SELECT disagreements('t', 'val', '<->', sample_queries(3), 20);
+SELECT disagreements('t', '<->', sample_queries(3), 20);
 SELECT level, message FROM hnsw_check('t_idx', exclusive => true);
 
 -- Rescans: each outer row starts a new scan.
@@ -298,7 +256,7 @@ CREATE TABLE t2 PARTITION OF t FOR VALUES FROM (51) TO (1000);
 CREATE INDEX t_idx ON t USING hnsw (val vector_l2_ops);
 INSERT INTO t SELECT i, sample_vector(i, 3) FROM generate_series(1, 100) i;
 EXPLAIN (COSTS OFF) SELECT id FROM t ORDER BY val <-> '[1,2,3]' LIMIT 3;
-SELECT disagreements('t', 'val', '<->', sample_queries(3), 20);
+SELECT disagreements('t', '<->', sample_queries(3), 20);
 SELECT hnsw_check('t_idx');
 SELECT hnsw_merge('t_idx');
 SELECT level, message FROM hnsw_check('t1_val_idx', exclusive => true);
@@ -312,7 +270,7 @@ INSERT INTO t4 SELECT i, sample_vector(i, 3) FROM generate_series(2001, 2050) i;
 CREATE INDEX t4_own ON t4 USING hnsw (val vector_l2_ops) WITH (m = 8, ef_construction = 32);
 ALTER TABLE t ATTACH PARTITION t4 FOR VALUES FROM (2000) TO (3000);
 SELECT inhrelid::regclass FROM pg_inherits WHERE inhparent = 't_idx'::regclass ORDER BY 1;
-SELECT disagreements('t', 'val', '<->', sample_queries(3), 20);
+SELECT disagreements('t', '<->', sample_queries(3), 20);
 ALTER TABLE t DETACH PARTITION t3;
 SELECT rows, pending_rows FROM hnsw_stats('t3_val_idx');
 DROP TABLE t3;
@@ -349,7 +307,7 @@ SELECT p, pg_index_has_property('t_idx', p) FROM unnest(ARRAY['clusterable', 'in
 SELECT p, pg_index_column_has_property('t_idx', 1, p) FROM
 	unnest(ARRAY['orderable', 'distance_orderable', 'returnable', 'search_array', 'search_nulls']) p;
 DROP TABLE t;
-DROP FUNCTION try_layout, disagreements, sample_queries, sample_vector;
+DROP FUNCTION try_layout, try_index, disagreements, sample_queries, sample_vector;
 -- Exclusion constraints scan their index by a snapshot that is no MVCC snapshot, in
 -- which a row could be another by the time that the scan returns it: refused. No
 -- operator class of ours lets one be made (PostgreSQL 17 words its error another way).

@@ -73,37 +73,22 @@ SELECT ('sum_scores(positive:' || repeat(' [1]', 1025) || ')')::vecquery;
 SELECT vecquery_best_score(NULL) IS NULL, vecquery_feedback('[1]', '{"[1]"}', '{1}', NULL, 1, 1) IS NULL;
 
 -- Binary messages that are none.
-CREATE FUNCTION receive(message bytea) RETURNS text LANGUAGE plpgsql AS $$
-DECLARE
-	file oid := lo_from_bytea(0, '\x5047434f50590aff0d0a0000000000000000000001'::bytea || int4send(length(message)) || message || '\xffff');
-	value text;
-BEGIN
-	PERFORM lo_export(file, 'vecext_vecquery');
-	PERFORM lo_unlink(file);
-	CREATE TEMP TABLE received (v vecquery);
-	COPY received FROM 'vecext_vecquery' (FORMAT binary);
-	SELECT v::text INTO value FROM received;
-	DROP TABLE received;
-	RETURN value;
-EXCEPTION WHEN OTHERS THEN
-	RETURN SQLSTATE || ': ' || SQLERRM;
-END
-$$;
-SELECT count(*) FROM q WHERE receive(vecquery_send(query)) <> query::text;
-SELECT receive('\x01000001000000010000000040000000');
-SELECT receive('\x00000001000000010000000040000000');
-SELECT receive('\x06000001000000010000000040000000');
-SELECT receive('\x01010001000000010000000040000000');
-SELECT receive('\x01000000000000010000000040000000');
-SELECT receive('\x01000001000000000000000040000000');
-SELECT receive('\x010000010000000000000000');
-SELECT receive('\x01000001000000020000000040000000');
-SELECT receive('\x01000001ffffffff0000000040000000');
-SELECT receive('\x010000017fffffff0000000040000000');
-SELECT receive('\x0100000100000001000000007fc00000');
-SELECT receive('\x0100000100000001000000004000000000');
+\i sql/helpers/receive.sql
+SELECT count(*) FROM q WHERE receive('vecquery', vecquery_send(query)) <> query::text;
+SELECT receive('vecquery', '\x01000001000000010000000040000000');
+SELECT receive('vecquery', '\x00000001000000010000000040000000');
+SELECT receive('vecquery', '\x06000001000000010000000040000000');
+SELECT receive('vecquery', '\x01010001000000010000000040000000');
+SELECT receive('vecquery', '\x01000000000000010000000040000000');
+SELECT receive('vecquery', '\x01000001000000000000000040000000');
+SELECT receive('vecquery', '\x010000010000000000000000');
+SELECT receive('vecquery', '\x01000001000000020000000040000000');
+SELECT receive('vecquery', '\x01000001ffffffff0000000040000000');
+SELECT receive('vecquery', '\x010000017fffffff0000000040000000');
+SELECT receive('vecquery', '\x0100000100000001000000007fc00000');
+SELECT receive('vecquery', '\x0100000100000001000000004000000000');
 -- With multivec examples: two rows, then none, too many, too few, and NaN.
-SELECT receive('\x020200010000000100000000'::bytea || int4send(count) || elements)
+SELECT receive('vecquery', '\x020200010000000100000000'::bytea || int4send(count) || elements)
 FROM (VALUES (2, '\x3f800000c0000000'::bytea), (0, ''), (1048576, ''), (2, '\x3f800000'), (1, '\x7fc00000')) example (count, elements);
 DROP FUNCTION receive;
 
