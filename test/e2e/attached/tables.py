@@ -1,14 +1,11 @@
 # tables.py: an attached table as its clients see it.
 
-import base64
-import hashlib
-import hmac
-import json
 from urllib.parse import quote
 
 from peers import wait_until
 from qdrant_client import QdrantClient
 from tap import same
+from tokens import signed_token
 
 KEY = "secret"
 WITH_TOKENS = {"service.api_key": KEY, "service.jwt_rbac": True}
@@ -16,11 +13,7 @@ EUCLID = """distances => '{"v": "Euclid"}'"""
 
 
 def token(**claims):
-    def encoded(data):
-        return base64.urlsafe_b64encode(data).rstrip(b"=")
-
-    signed = b".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
-    return (signed + b"." + encoded(hmac.digest(KEY.encode(), signed, hashlib.sha256))).decode()
+    return signed_token(KEY, **claims)
 
 
 def equal(key, value):

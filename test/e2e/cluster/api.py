@@ -4,8 +4,6 @@
 # The peers share their metadata. Nothing waits between a change and the look at it:
 # it must hold when the call returns.
 
-import base64
-import hmac
 import json
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -17,6 +15,7 @@ import schema
 from grpc_call import grpc_call
 from peers import Peer, wait_for_agreement, wait_until
 from tap import same
+from tokens import signed_token
 
 VECTORS = {"vectors": {"size": 2, "distance": "Dot"}}
 POINTS = {"points": [{"id": i, "vector": [i, 1], "payload": {"n": i}} for i in range(60)]}
@@ -218,12 +217,7 @@ def test_cluster_telemetry_joins_what_each_peer_reports(peers):
 
 
 def test_it_shows_a_token_only_its_collections(a):
-    def encoded(data):
-        return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
-
-    claims = {"access": [{"collection": "mine", "access": "r"}]}
-    signed = ".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
-    token = f"{signed}.{encoded(hmac.digest(b'writer', signed.encode(), 'sha256'))}"
+    token = signed_token("writer", access=[{"collection": "mine", "access": "r"}])
     a.put("/collections/mine", {"shard_number": 1})
     answer = a.request("GET", "/cluster/telemetry", headers={"api-key": token})
     same(answer.body["result"], {"collections": {"mine": {"id": "mine"}}})

@@ -1,14 +1,12 @@
 # audit_log.py: the audit log of two peers records who was let in and who was refused, over REST and gRPC.
 
-import base64
-import hmac
-import json
 import shutil
 
 import pytest
 from grpc_call import grpc_call
 from peers import HOST
 from tap import same
+from tokens import signed_token
 
 KEY, C = "the-full-key", "/collections/c"
 SETTINGS = {
@@ -19,15 +17,7 @@ SETTINGS = {
 }
 
 
-def token(**claims):
-    def encode(data):
-        return base64.urlsafe_b64encode(data).rstrip(b"=")
-
-    text = encode(b'{"alg":"HS256","typ":"JWT"}') + b"." + encode(json.dumps(claims).encode())
-    return (text + b"." + encode(hmac.digest(KEY.encode(), text, "sha256"))).decode()
-
-
-READER = {"api-key": token(sub="ada", access=[{"collection": "c", "access": "r"}])}
+READER = {"api-key": signed_token(KEY, sub="ada", access=[{"collection": "c", "access": "r"}])}
 
 
 def entries(peer, query="", **body):
@@ -79,7 +69,7 @@ def test_refusals_are_recorded(a):
     for key in (READER, {"api-key": KEY}):
         a.request("POST", f"{C}/snapshots/upload", b"--b--", upload | key)
     same(traced(a, "upload", "result", "remote"), [("ok", HOST), ("denied", HOST)])
-    same(a.request("POST", "/audit/logs", {}, {"api-key": token(access="r")}).status, 403)
+    same(a.request("POST", "/audit/logs", {}, {"api-key": signed_token(KEY, access="r")}).status, 403)
     text = "".join(file.read_text() for file in files(a))
     assert not any(secret in text for secret in (KEY, "a-wrong-key", READER["api-key"]))
 

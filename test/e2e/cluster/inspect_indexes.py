@@ -1,10 +1,6 @@
 # inspect_indexes.py: GET .../inspect/indexes and POST .../inspect/recall, on one node and in a cluster.
 # VECEXTD_BEFORE names a vecextd without these routes, which then joins the cluster too.
 
-import base64
-import hashlib
-import hmac
-import json
 import os
 import random
 import time
@@ -12,6 +8,7 @@ import time
 import pytest
 import tap
 from peers import open_transaction, wait_for_agreement, wait_until
+from tokens import signed_token
 
 KEY, READ_KEY = "key-of-managers", "key-of-readers"
 POINTS, SIZE = 3000, 32
@@ -51,15 +48,6 @@ def recall(peer, name, **body):
 
 def refused(answer, status, text):
     assert answer.status == status and text in answer.error, answer
-
-
-def token(access):
-    def encoded(data):
-        return base64.urlsafe_b64encode(data).rstrip(b"=")
-
-    parts = ({"alg": "HS256", "typ": "JWT"}, {"access": access})
-    signed = b".".join(encoded(json.dumps(part).encode()) for part in parts)
-    return (signed + b"." + encoded(hmac.digest(KEY.encode(), signed, hashlib.sha256))).decode()
 
 
 # ---- one node ----
@@ -189,10 +177,10 @@ def test_health_needs_read_access_and_recall_write_access(node):
     for key, statuses in (
         (None, (401, 401)),
         (READ_KEY, (200, 403)),
-        (token([{"collection": "empty", "access": "r"}]), (200, 403)),
-        (token([{"collection": "empty", "access": "prw"}]), (200, 403)),
-        (token([{"collection": "empty", "access": "rw"}]), (200, 200)),
-        (token([{"collection": "c", "access": "rw"}]), (403, 403)),
+        (signed_token(KEY, access=[{"collection": "empty", "access": "r"}]), (200, 403)),
+        (signed_token(KEY, access=[{"collection": "empty", "access": "prw"}]), (200, 403)),
+        (signed_token(KEY, access=[{"collection": "empty", "access": "rw"}]), (200, 200)),
+        (signed_token(KEY, access=[{"collection": "c", "access": "rw"}]), (403, 403)),
     ):
         headers = {"api-key": key} if key else {}
         routes = (("GET", INDEXES), ("POST", RECALL))

@@ -1,9 +1,7 @@
 # restrictions.py: in random nested queries, groups and lookups, every returned point passes every
 # filter, shard key and token that governs it. SEED chooses the data and the requests.
 
-import base64
 import collections
-import hmac
 import json
 import os
 import re
@@ -13,6 +11,7 @@ from grpc_call import grpc_call
 from peers import Cluster, wait_for_agreement, wait_until
 from tap import same
 from tenant_world import ALL, KEYS, RANKINGS, World, grpc_text, keys_of, levels_of
+from tokens import signed_token
 
 SEED = int(os.environ.get("SEED", "1"))
 SCALE = int(os.environ.get("VECEXT_TEST_SCALE", "1"))
@@ -159,12 +158,7 @@ def ids_as_examples(world, collection):
 
 
 def token_for(readable):
-    def encoded(data):
-        return base64.urlsafe_b64encode(data).rstrip(b"=")
-
-    claims = {"access": [{"collection": name, "access": "r"} for name in readable]}
-    signed = b".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256"}, claims))
-    return (signed + b"." + encoded(hmac.digest(API_KEY.encode(), signed, "sha256"))).decode()
+    return signed_token(API_KEY, access=[{"collection": name, "access": "r"} for name in readable])
 
 
 def tokens(world, collection):

@@ -1,9 +1,5 @@
 # in_cluster.py: the dashboard of three peers that want keys: access, shard keys, transfers and a lost peer.
 
-import base64
-import hmac
-import json
-
 import gate
 import samples
 import search_scenes as searching
@@ -11,18 +7,9 @@ import tap
 from browser import FILES, Browser
 from data_scenes import downloaded
 from peers import Cluster, wait_until
+from tokens import signed_token
 
 KEY, READER = "the-manager", "the-reader"
-
-
-def token(access):
-    def encoded(octets):
-        return base64.urlsafe_b64encode(octets).rstrip(b"=").decode()
-
-    signed = ".".join(
-        encoded(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, {"access": access})
-    )
-    return f"{signed}.{encoded(hmac.digest(KEY.encode(), signed.encode(), 'sha256'))}"
 
 
 def visit_all(browser):
@@ -70,7 +57,7 @@ def read_only(browser, peer):
 
 
 def one_collection(browser, peer):
-    browser.sign_in(peer.url, token([{"collection": "products", "access": "prw"}]))
+    browser.sign_in(peer.url, signed_token(KEY, access=[{"collection": "products", "access": "prw"}]))
     browser.shows("td.main a", ["products"])
     visit_all(browser)
     browser.sees("This key cannot see the cluster")
@@ -185,7 +172,7 @@ def new_token(browser, peer):
     browser.picture("token")
     requests = (("GET", "/collections/products"), ("POST", "/collections/products/snapshots"), ("GET", "/cluster"))
     tap.same([peer.request(*request, headers=headers).status for request in requests], [200, 403, 403])
-    browser.sign_in(peer.url, token("m"), "node")
+    browser.sign_in(peer.url, signed_token(KEY, access="m"), "node")
     assert browser.is_greyed("New token")
 
 

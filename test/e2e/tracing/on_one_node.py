@@ -1,8 +1,5 @@
 # on_one_node.py: the spans of requests and jobs, and their four readers.
 
-import base64
-import hashlib
-import hmac
 import json
 import re
 import time
@@ -25,6 +22,7 @@ from receiver import (
     table_of,
     with_variables,
 )
+from tokens import signed_token
 
 KEY, READ_KEY, COLLECTOR_KEY, MODEL_KEY = "key-of-managers", "key-of-readers", "key-of-collector", "key-of-a-model"
 SLOW = 1.0
@@ -35,11 +33,7 @@ GRPC_HYBRID = """collection_name: "c" limit: 3 query { fusion: RRF }
 
 
 def token(**claims):
-    def encoded(data):
-        return base64.urlsafe_b64encode(data).rstrip(b"=")
-
-    signed = b".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
-    return {"api-key": (signed + b"." + encoded(hmac.digest(KEY.encode(), signed, hashlib.sha256))).decode()}
+    return {"api-key": signed_token(KEY, **claims)}
 
 
 def check_hybrid(root, caller):
