@@ -170,17 +170,6 @@ public:
 		std::sort(found.begin(), found.end());
 		return found;
 	}
-	/* The same, then further while the search goes on and `most` are not reached. */
-	std::vector<Found> search_on(const Value &value, uint32_t ef, size_t most)
-	{
-		search_.keep_discarded = true;
-		std::vector<Found> found = search(value, ef);
-		MemoryGraph graph = graph_of(0);
-		while (found.size() < most && continue_layer(graph, query_, search_, ef, Collect{&found})) {
-		}
-		search_.keep_discarded = false;
-		return found;
-	}
 	std::vector<Found> exact(const Value &value, size_t most) const
 	{
 		std::vector<Found> all;

@@ -5,7 +5,6 @@
 
 #include "hnsw/pages/opclass.h"
 #include "types/bit.h"
-#include "types/halfvec.h"
 #include "types/sparsevec.h"
 #include "types/vector.h"
 #include "vecext/hnsw/rounded_value.h"
