@@ -17,11 +17,8 @@ if [[ $1 == --* ]]; then
 	shift 2
 fi
 tap_script=e2e-$(basename "$1" .py)${value:+-$value}
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/installers.sh
 . "$harness/installers.sh"
-# shellcheck source=test/harness/old_version.sh
 . "$harness/old_version.sh"
 
 case $option in

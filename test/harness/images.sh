@@ -1,7 +1,6 @@
 # shellcheck shell=bash
 # images.sh: prepares a bare Debian and a build context for the scripts of test/server/container_image.
 # Source it after tap.sh.
-# shellcheck source=test/harness/debian.sh
 . "${harness:?}/debian.sh"
 
 # try_image RELEASE SCRIPT: runs a script, whose cases become the suite's.

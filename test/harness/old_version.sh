@@ -1,6 +1,5 @@
 # shellcheck shell=bash
 # old_version.sh: builds an earlier commit for a long suite. Source it after tap.sh.
-# shellcheck source=test/harness/place.sh
 . "${harness:?}/place.sh"
 
 # build_old_version COMMIT: sets old_vecextd and old_stage_bin, or ends the suite.

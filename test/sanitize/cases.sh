@@ -1,8 +1,6 @@
 # shellcheck shell=bash
 # cases.sh: what the suites of an instrumented vecextd share. Source it after tap.sh.
-# shellcheck source=test/sanitize/options.sh
 . "${repo:?}/test/sanitize/options.sh"
-# shellcheck source=test/harness/clients.sh
 . "${harness:?}/clients.sh"
 
 # use_sanitizer address|thread: builds vecextd with it, and sets VECEXTD.

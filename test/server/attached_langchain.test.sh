@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
 # attached_langchain.test.sh: Qdrant's client and the dashboard search the tables of langchain-postgres.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/installers.sh
 . "$harness/installers.sh"
 
 has_tools chromium-headless-shell chromedriver || skip_all "$missing; run .ci/deps.sh packages-dashboard.txt"

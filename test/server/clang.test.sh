@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # clang.test.sh: Clang builds the extension without warnings, and that build passes its tests.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
 compiler=$(command -v clang++-16 || echo clang++) copy=$tap_work/tree

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # cluster_etcd_versions.test.sh: a change of etcd does not stop consensus.
 # NEXT_ETCD names an etcd of the series after the installed one, which the cluster then goes to and back from.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/place.sh
 . "$harness/place.sh"
 
 if [ -z "${NEXT_ETCD:-}" ] && in_long_run "the next series of etcd"; then

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
 # cluster_history.test.sh: replicas stay linearizable under random faults. See test/e2e/history/README.md.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
 module=$repo/test/e2e/history/checker

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # cluster_sanitize.test.sh: failover and transfers under AddressSanitizer and UndefinedBehaviorSanitizer.
 # peers.py fails if a peer's log has a finding.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/sanitize/cases.sh
 . "$repo/test/sanitize/cases.sh"
 
 use_sanitizer address

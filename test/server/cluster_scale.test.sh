@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # cluster_scale.test.sh: a cluster works with many collections, shards and peers, and its costs grow no faster than they do.
 # It runs the scenarios scale-* of bench/run, and judges only CPU time and memory, which a busy machine changes least.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
 

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
 # cluster_soak.test.sh: three peers under mixed load and faults. See test/e2e/history/README.md.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
 python_client python || skip_all "qdrant-client: $missing"

@@ -2,9 +2,7 @@
 # dashboard.test.sh: a user's walk through the dashboard in Chromium, by the scripts of test/e2e/dashboard.
 # SCRIPTS=in_cluster selects a script, and SCENES=map the cases with that word in their name.
 # Pictures of the screens stay in build/check/dashboard/pictures.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
 has_tools chromium-headless-shell chromedriver || skip_all "$missing; run .ci/deps.sh packages-dashboard.txt"

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
 # examples.test.sh: the RAG example of docs/examples prints the prompt and the trace that its page shows.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/e2e/examples/run.sh
 . "$repo/test/e2e/examples/run.sh"
 
 python_client examples "$repo/docs/examples/requirements.txt" || skip_all "the examples' packages: $missing"

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # examples_models.test.sh: the document search and the image search of docs/examples, with real models.
 # Part of `make check-long` only: it downloads PyTorch, and two models from Hugging Face.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/e2e/examples/run.sh
 . "$repo/test/e2e/examples/run.sh"
 
 cat "$repo/docs/examples/requirements.txt" "$repo/docs/examples/requirements-models.txt" >"$tap_work/requirements.txt"

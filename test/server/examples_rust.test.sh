@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # examples_rust.test.sh: the Rust example of docs/examples prints the same prompt as rag.py, and its trace.
 # Part of `make check-long` only: it compiles OpenTelemetry's crates.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/e2e/examples/run.sh
 . "$repo/test/e2e/examples/run.sh"
 
 rust_client rust || skip_all "qdrant-client, the crate: $missing"

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # gpu.test.sh: vecext-gpu finds the candidates that the CPU finds, and a build survives its failures. The device is
 # lavapipe, Mesa's Vulkan in software. VECEXT_TEST_GPU names another one for the tests of test/gpu.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 has_tools glslangValidator || skip_all "$missing"
 drivers=(/usr/share/vulkan/icd.d/lvp_icd*.json)

@@ -4,9 +4,7 @@
 # shellcheck disable=SC2119 # the arguments of copy.sh are optional
 STAGE_BIN=$("$(dirname "$0")/../harness/stage_injection.sh" "$(dirname "$0")/../../build/pg-injection") || exit 1
 export STAGE_BIN
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/server/hnsw/lib.sh
 . "$repo/test/server/hnsw/lib.sh"
 # shellcheck source=test/server/hnsw/copy.sh
 . "$hnsw_dir/copy.sh"

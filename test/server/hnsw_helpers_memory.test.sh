@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # hnsw_helpers_memory.test.sh: a merge that gets no shared memory for its helpers goes on without them.
 # A limit on the size of the session's files stands in for a full /dev/shm.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
 [ "$(getconf _NPROCESSORS_ONLN)" -gt 1 ] || skip_all "a merge has no helpers on one processor"

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # hnsw_reads.test.sh: searches of data that is larger than shared buffers overlap their reads,
 # leave the index in the buffers, and return what they return in memory.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/server/hnsw/lib.sh
 . "$repo/test/server/hnsw/lib.sh"
 
 settings=(fsync=off jit=off enable_seqscan=off hnsw.use_copy=off)

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # index_references.test.sh: objects that name an index survive REINDEX CONCURRENTLY, and their dumps restore.
 # Each statement has a new session, which has not loaded the library.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
 server_start main fsync=off autovacuum=off

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # indexed_values.test.sh: filters, orderings, facets and counts of vecextd on fields with
 # an index and without (test/e2e/indexed_values).
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
 build_sidecar

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # inference_model.test.sh: Qdrant's client searches by meaning, through a local server with a real model.
 # Part of `make check-long` only: it downloads all-MiniLM-L6-v2 from Hugging Face.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/installers.sh
 . "$harness/installers.sh"
 
 python_client inference || skip_all "qdrant-client and onnxruntime: $missing"

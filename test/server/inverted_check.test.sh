@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # inverted_check.test.sh: inverted_check finds damage, and damage never crashes the server.
-# shellcheck source=test/server/inverted/lib.sh
 . "$(dirname "$0")/inverted/lib.sh"
 
 settings=(fsync=off ignore_checksum_failure=on)

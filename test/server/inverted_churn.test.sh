@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # inverted_churn.test.sh: an inverted index stays exact and small beside writers, merges and VACUUM.
-# shellcheck source=test/server/inverted/lib.sh
 . "$(dirname "$0")/inverted/lib.sh"
 
 server_start main fsync=off shared_buffers=4MB

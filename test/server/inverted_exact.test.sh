@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # inverted_exact.test.sh: 10,000 random searches of inverted indexes give the result of a sequential
 # scan, to the last bit. SEED, an integer, chooses the run.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
 here=$repo/test/server/inverted_exact

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # inverted_pauses.test.sh: stops sessions inside scans, merges, builds and VACUUM of an inverted
 # index (src/pg/injection.h). Meanwhile others do what could hurt, or the server crashes.
-# shellcheck source=test/server/inverted/pauses.sh
 . "$(dirname "$0")/inverted/pauses.sh"
 
 for point in inverted_pending:2 inverted_read:1 inverted_read:25; do

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # inverted_policy.test.sh: the merge policy for 10 million rows, simulated without a server.
-# shellcheck source=test/server/inverted/lib.sh
 . "$(dirname "$0")/inverted/lib.sh"
 
 cd "$repo" || exit 1

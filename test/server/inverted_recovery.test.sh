@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # inverted_recovery.test.sh: inverted indexes on a standby, after crashes, and without WAL.
-# shellcheck source=test/server/inverted/lib.sh
 . "$(dirname "$0")/inverted/lib.sh"
 
 settings=(fsync=off shared_buffers=4MB wal_consistency_checking=generic wal_keep_size=1GB)

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # monitoring.test.sh: the alert rules and the Grafana dashboard of cluster/packaging. promtool tests
 # the rules on made-up series. Then a real Prometheus scrapes three peers and answers every expression.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/clients.sh
 . "$harness/clients.sh"
 
 # Debian's package is only unpacked, because installing it would start a service.

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # multivec_check.test.sh: inverted_check finds damage in an index of multivectors, and damage never crashes the server.
 value_type=multivec
-# shellcheck source=test/server/inverted/lib.sh
 . "$(dirname "$0")/inverted/lib.sh"
 
 settings=(fsync=off ignore_checksum_failure=on)

@@ -2,7 +2,6 @@
 # multivec_pauses.test.sh: stops sessions inside searches and merges of an index of multivectors.
 # Meanwhile others do what could hurt, or the server crashes.
 value_type=multivec
-# shellcheck source=test/server/inverted/pauses.sh
 . "$(dirname "$0")/inverted/pauses.sh"
 
 for point in inverted_pending:2 inverted_read:1 inverted_read:25; do

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # placement.test.sh: cached and pinned indexes are loaded and kept, stand in nobody's way, and are
 # reported as they are. Maintenance leaves searched pages in shared buffers.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
 settings=(fsync=off jit=off shared_buffers=8MB max_parallel_workers_per_gather=0)

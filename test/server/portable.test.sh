@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
 # portable.test.sh: the extension works with the portable form of vecext/platform.h.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/relink.sh
 . "$harness/relink.sh"
 own_stage
 

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
 # postgres_image.test.sh: builds the extension's images by their Dockerfile and runs them, both in namespaces.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/images.sh
 . "$harness/images.sh"
 
 has_tools micromamba || skip_all "$missing"

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
 # postgres_upgrade.test.sh: vecextd --upgrade-postgres, from the system's PostgreSQL to conda-forge's 18.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/other_postgresql.sh
 . "$harness/other_postgresql.sh"
 
 [[ $("$STAGE_BIN/pg_config" --version) < "PostgreSQL 18" ]] || skip_all "this PostgreSQL is not older than 18"

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
 # postgresql_assert.test.sh: the extension in a PostgreSQL that checks assertions and overwrites freed memory.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/other_postgresql.sh
 . "$harness/other_postgresql.sh"
 
 asserting_postgresql

@@ -1,8 +1,6 @@
 #!/usr/bin/env bash
 # regress_18.test.sh: the SQL regression tests and the pgTAP tests in conda-forge's PostgreSQL 18.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/other_postgresql.sh
 . "$harness/other_postgresql.sh"
 
 conda_postgresql 18

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # released_storage.test.sh: what the released version stored opens whole and answers rightly.
 # That version writes collections and, in a second database, a user's own tables and indexes.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/old_version.sh
 . "$harness/old_version.sh"
 
 build_old_version 00bc8a8

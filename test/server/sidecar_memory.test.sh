@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # sidecar_memory.test.sh: Qdrant's settings about memory give indexes their layout and placement,
 # /memory reports the outcome, and a snapshot leaves searched pages in shared buffers.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 
 build_sidecar

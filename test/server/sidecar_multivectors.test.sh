@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # sidecar_multivectors.test.sh: multivectors over REST and gRPC (test/e2e/multivectors), and the
 # Python of docs/sql/ranking.md.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
 python_client python || skip_all "qdrant-client: $missing"

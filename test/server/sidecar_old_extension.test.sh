@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # sidecar_old_extension.test.sh: vecextd on an existing server whose extension is that of
 # 0.1.0, under either name. It updates the extension, or says who has to. It works on 0.2.0 as it is.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 own_stage
 

@@ -3,9 +3,7 @@
 # (test/e2e/recent). Each NAME_cases.py there gets the URL and the gRPC port of one sidecar.
 #
 # SCRIPTS="settings bm25" runs only those.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
 scripts=$repo/test/e2e/recent

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # sidecar_sparse.test.sh: sparse vectors over REST and gRPC, before and after a crash
 # (test/e2e/sparse).
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
 python_client python || skip_all "qdrant-client: $missing"

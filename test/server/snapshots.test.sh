@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # snapshots.test.sh: the scripts of test/e2e/snapshots. SCRIPTS="routes in_s3" selects some.
 # COMPARE_QDRANT_URL names a Qdrant server on which to try both directions too.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
 python_client python || skip_all "qdrant-client, qdrant-edge-py and moto: $missing"

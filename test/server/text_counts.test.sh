@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # text_counts.test.sh: the node Match Count counts what a snapshot sees, and reads the table only where it must.
 # Reads that bypass the executor still respect cursors, policies and pgaudit.
-# shellcheck source=test/server/inverted/lib.sh
 . "$(dirname "$0")/inverted/lib.sh"
 
 server_start main fsync=off autovacuum=off max_prepared_transactions=1 shared_preload_libraries=pgaudit

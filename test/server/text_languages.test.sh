@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # text_languages.test.sh: tokenizer version 2 finds the words of each language, and version 1 keeps its tokens.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 export PGCLIENTENCODING=UTF8
 server_start main

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # text_libraries.test.sh: indexes record the versions of Snowball and ICU. After a change, PostgreSQL warns
 # and vecextd rebuilds. The newer libraries are played by a variant of the extension.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/relink.sh
 . "$harness/relink.sh"
 own_stage
 build_sidecar

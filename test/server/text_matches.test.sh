@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # text_matches.test.sh: @@ and && by an inverted index equal a plain scan, in random queries of every syntax.
-# shellcheck source=test/server/text_matches/lib.sh
 . "$(dirname "$0")/text_matches/lib.sh"
 
 server_start main fsync=off

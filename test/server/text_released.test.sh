@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # text_released.test.sh: the inverted indexes and stored queries of version 0.2.0 work without REINDEX.
 # STAGE_BIN_BEFORE names a staged PostgreSQL with that format, which spares its build.
-# shellcheck source=test/server/text_matches/lib.sh
 . "$(dirname "$0")/text_matches/lib.sh"
-# shellcheck source=test/harness/old_version.sh
 . "$harness/old_version.sh"
 
 old_stage_bin=${STAGE_BIN_BEFORE:-}

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # text_search.test.sh: BM25 by an inverted index equals a plain computation, in random searches.
 # SEED, from -1 to 1, chooses other texts and queries.
-# shellcheck source=test/server/inverted/lib.sh
 . "$(dirname "$0")/inverted/lib.sh"
 
 server_start main fsync=off

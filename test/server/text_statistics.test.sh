@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # text_statistics.test.sh: scores depend on the live rows, so a primary, its standby and a new index rank alike.
-# shellcheck source=test/server/inverted/lib.sh
 . "$(dirname "$0")/inverted/lib.sh"
 
 server_start main fsync=off autovacuum=off

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # tracing.test.sh: the scripts of test/e2e/tracing. SCRIPTS=in_cluster selects one.
 # VECEXTD_BEFORE names an older sidecar, which then joins the cluster too.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/clients.sh
 . "$(dirname "$0")/../harness/clients.sh"
 
 python_client python || skip_all "opentelemetry-proto: $missing"

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # tracing_collector.test.sh: the real OpenTelemetry collector accepts the spans of vecextd and reads them right.
 # Part of `make check-long` only: it downloads 400 MB of Go modules and compiles them.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/clients.sh
 . "$harness/clients.sh"
 
 go_client collector || skip_all "the collector needs Go 1.26: $missing"

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # trusted_scripts.test.sh: an ordinary owner installs and updates the extensions by every path. The scripts
 # run as a superuser, so they must not call, use or take over anything that this owner has made.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
 own_stage
 

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # without_unity.test.sh: each source compiles by itself, and the programs built that way work.
 # In a unity build, a source can rely on what its neighbour includes.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../harness/tap.sh"
-# shellcheck source=test/harness/other_postgresql.sh
 . "$harness/other_postgresql.sh"
 
 export GNUMAKEFLAGS=--keep-going

@@ -1,7 +1,6 @@
 # run.sh: what the suites of docs/examples share. Sourced after tap.sh.
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # tap.sh and clients.sh set the variables
-# shellcheck source=test/harness/clients.sh
 . "$harness/clients.sh"
 
 # run_examples NAME...: with the Python that python_client installed last. See examples.py.

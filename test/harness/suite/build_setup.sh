@@ -2,7 +2,6 @@
 # build_setup.sh: suite "build_setup". The package lists resolve on other systems, whose archives are played
 # by small lists, and make says what it lacks.
 STAGE_BIN=unused
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
 cd "$repo" || exit 1
 unset MAKEFLAGS MAKELEVEL

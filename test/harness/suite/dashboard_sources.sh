@@ -2,7 +2,6 @@
 # dashboard_sources.sh: suite "dashboard_sources" checks the dashboard's TypeScript, and that
 # cluster/dashboard/built is what it gives. It is the only suite of the dashboard that needs Node.
 STAGE_BIN=unused
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
 sources=$repo/cluster/dashboard/source
 

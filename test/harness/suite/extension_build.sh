@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # extension_build.sh: builds the extension and stages a PostgreSQL with it, once for all later suites.
 STAGE_BIN=unused
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
-# shellcheck source=test/harness/place.sh
 . "$harness/place.sh"
 
 cache_initdb() {

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # gpu_build.sh: builds the programs of the suite gpu.
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
 
 has_tools glslangValidator || skip_all "$missing"

@@ -3,9 +3,7 @@
 #
 # usage: linters.sh [format] [shell] [python] [go] [cpp]     all by default
 STAGE_BIN=unused
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
-# shellcheck source=test/harness/installers.sh
 . "$harness/installers.sh"
 cd "$repo" || exit 1
 

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # pauses_build.sh: builds the extension with the pause points of src/pg/injection.h.
 STAGE_BIN=unused
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
 
 builds "the extension with pause points" "$harness/stage_injection.sh" "$repo/build/pg-injection"

@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
 # regress_18_build.sh: builds the extension for PostgreSQL 18, in the copy of the tree that regress_18 uses.
 tap_script=regress_18
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
-# shellcheck source=test/harness/other_postgresql.sh
 . "$harness/other_postgresql.sh"
 
 conda_postgresql 18

@@ -2,13 +2,10 @@
 # release_files.sh: suite "release_files" checks the workflows, the Helm chart, the compose
 # files and the systemd unit with their own tools, and META.json. It starts nothing and publishes nothing.
 STAGE_BIN=unused
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
 cd "$repo" || exit 1
 chart=cluster/packaging/chart
-# shellcheck source=test/harness/release_tools.sh
 . "$harness/release_tools.sh"
-# shellcheck source=test/harness/installers.sh
 . "$harness/installers.sh"
 
 # have TOOL: reports a skipped case if it is missing.

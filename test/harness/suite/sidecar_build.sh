@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # sidecar_build.sh: builds vecextd once for all later suites.
 STAGE_BIN=unused
-# shellcheck source=test/harness/tap.sh
 . "$(dirname "$0")/../tap.sh"
 
 builds vecextd make -s -C "$repo" cluster
