@@ -20,6 +20,7 @@ using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kShortestDiskPause{5}, kLongestDiskPause{1000};
+constexpr std::chrono::seconds kRefillDelay{3};
 constexpr uint64_t kPlentyBytes = uint64_t{8} << 30;
 constexpr uint64_t kFastestBytesPerMillisecond = 2 << 20;
 constexpr uint64_t kCopiesOfData = 3; /* the table, an index and the log */
@@ -38,6 +39,8 @@ DiskGuard *the_guard = nullptr;
 DiskGuard::DiskGuard(std::string storage)
 	: storage_(std::move(storage)), wal_(storage_ + "/postgres/data"), reserve_(storage_ + "/.reserve")
 {
+	if (DiskSpace::at(storage_).free <= reserve_.size())
+		next_refill_ = Time::max();
 	make_room();
 	the_guard = this;
 }
@@ -155,10 +158,7 @@ void DiskGuard::look(const DiskSpace &disk)
 	if (steady_clock::now() < next_tending_)
 		return;
 	next_tending_ = steady_clock::now() + 100ms;
-	refilling_.attempt([&] {
-		const std::lock_guard lock(mutex_);
-		reserve_.refill(disk);
-	});
+	refilling_.attempt([&] { refill_reserve(disk); });
 	run_retries(DiskSpace::at(storage_));
 	tend_wal(disk);
 }
@@ -189,6 +189,18 @@ void DiskGuard::draw_on_reserve(const DiskSpace &disk)
 		reserve_.release();
 		empty_since_ = Time::max();
 	}
+}
+
+/* After a shortage, space must stay free for a while. A starting etcd frees the 64 MB of its log and allocates them
+ * again. A refill in between would take the room that was released for the start. */
+void DiskGuard::refill_reserve(const DiskSpace &disk)
+{
+	const std::lock_guard lock(mutex_);
+	const bool has_room = disk.free > reserve_.size();
+	next_refill_ = has_room ? std::min(next_refill_, steady_clock::now() + kRefillDelay) : Time::max();
+	/* Without room, refill() only notices a deleted file. */
+	if (!has_room || steady_clock::now() >= next_refill_)
+		reserve_.refill(disk);
 }
 
 /* Only a checkpoint removes segments, and none comes soon while writes pause or are refused. */

@@ -56,6 +56,7 @@ private:
 	void look(const DiskSpace &disk);
 	void cancel_growth(const DiskSpace &disk);
 	void draw_on_reserve(const DiskSpace &disk);
+	void refill_reserve(const DiskSpace &disk);
 	void tend_wal(const DiskSpace &disk);
 	void run_retries(const DiskSpace &disk);
 	bool send(const char *sql);
@@ -78,6 +79,7 @@ private:
 	uint64_t wal_when_empty_ = 0;
 	WalTrimming trimming_;
 	Time empty_since_ = Time::max(), next_tending_{}, next_checkpoint_{};
+	Time next_refill_{}; /* Time::max() while there is no room for it */
 	logging::Chore refilling_{"reserving disk space"};
 	std::future<void> sending_;
 	scheduling::PeriodicTask task_;

@@ -7,6 +7,7 @@ import os
 import random
 import shutil
 import subprocess
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -145,12 +146,14 @@ def outlasts_foreign_file(node):
     reads_and_deletes(node)
     for end in (node.stop, node.kill):
         take_space(end())
+        full_at = time.monotonic()
         reads_and_deletes(node.start())
     refused(upsert(node, "other", 1))
     node.delete("/collections/other")
     (node.storage / "foreign").unlink()
     writes_resume(node)
     wait_until(lambda: (node.storage / ".reserve").stat().st_size >= 12 * MB, "the whole reserve")
+    assert time.monotonic() - full_at >= 3, "the reserve took space that may be free only for a moment"
 
 
 def test_a_foreign_file_fills_the_disk(cluster):
