@@ -10,6 +10,8 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
+#include <numeric>
+#include <span>
 
 #include "vecext/hnsw/search.h"
 
@@ -42,28 +44,44 @@ inline float comparable(const GraphDistance &distance, const Value &value) noexc
 	return squared > 0 ? 1 / std::sqrt(squared) : 0;
 }
 
-/* Which of `count` candidates, sorted by distance to the node, are kept: at most `limit`,
- * which is at most kMaxSlots. value(i) is that of the candidate at position i, `node` the
- * node's. Returns how many were kept; kept[k] is the input position of the k-th
- * (ascending). */
+/* A *hub* is a neighbour that would shield nearly all the candidates behind it, as a vector near the centre of the data
+ * does. Its own list cannot lead to all of them, so it shields none. Hubs get at most half of the `limit` places, so
+ * that a tight group cannot crowd out the ways beyond it. `taken` includes this neighbour. */
+inline bool is_hub(size_t shielded, size_t candidates, size_t taken, size_t limit) noexcept
+{
+	constexpr size_t kFewestCandidates = 12, kMostSparedOneIn = 10;
+	return candidates >= kFewestCandidates && (candidates - shielded) * kMostSparedOneIn <= candidates &&
+		   2 * taken <= limit;
+}
+
+/* Which of `count` candidates, sorted by distance to the node, are kept: at most `limit`.
+ * value(i) is that of the candidate at position i, `node` the node's. Returns how many were kept;
+ * kept[k] is the input position of the k-th (ascending). `kept` needs room for `count`. */
 template <class ValueAt>
 uint32_t select_neighbours(const GraphDistance &distance, const Value &node, const Candidate *candidates,
 						   uint32_t count, uint32_t limit, uint32_t *kept, ValueAt value)
 {
-	float factors[LayerSearch::kMaxSlots];
+	constexpr uint32_t kShielded = 1U << 31;
 	const float own = comparable(distance, node);
-	uint32_t taken = 0;
-	for (uint32_t i = 0; i < count && taken < limit; i++) {
-		const Value candidate = value(i);
-		bool diverse = true;
-		for (uint32_t k = 0; k < taken && diverse; k++)
-			diverse = !(distance(value(kept[k]), candidate) * factors[k] < candidates[i].distance * own);
-		if (!diverse)
-			continue;
-		factors[taken] = comparable(distance, candidate);
-		kept[taken++] = i;
+	std::iota(kept, kept + count, 0);
+	uint32_t left = count;
+	for (uint32_t taken = 1; taken < std::min(left, limit); taken++) {
+		const Value shield = value(kept[taken - 1]);
+		const float factor = comparable(distance, shield);
+		const std::span rest(kept + taken, kept + left);
+		uint32_t shielded = 0;
+		for (uint32_t &i : rest)
+			if (distance(shield, value(i)) * factor < candidates[i].distance * own) {
+				i |= kShielded;
+				shielded++;
+			}
+		const bool keeps_all = is_hub(shielded, rest.size(), taken, limit);
+		left = taken;
+		for (const uint32_t i : rest)
+			if (keeps_all || i < kShielded)
+				kept[left++] = i & ~kShielded;
 	}
-	return taken;
+	return std::min(left, limit);
 }
 
 /* The slot of a full record that a new neighbour should take, or -1 when the new

@@ -37,7 +37,7 @@ struct Measured {
 enum class WalkEnd {
 	kSettled,
 	kPaused,    /* after many steps, so that the caller can look for interrupts; call again */
-	kTooCoarse, /* the nearest nodes are too close together for int8 to tell them apart */
+	kTooCoarse, /* the nearest nodes are too close together for int8, or the codes tell nothing about this query */
 	kBroken,    /* a record kept changing, or the way down is gone */
 };
 
@@ -82,6 +82,7 @@ private:
 	void raise_rank();
 	void expand_deferred(const Graph &graph);
 	float code_error(float norm_squared, float spread) const;
+	bool codes_are_blind(const Graph &graph);
 	void set_limits();
 	bool keep_score(float score);
 	float spread() const;

@@ -186,6 +186,11 @@ size_t Choice::select(uint32_t row, std::span<NearRow> list, size_t limit, std::
 		const float weight = rows_.tail(shield).weight;
 		const std::span<const NearRow> rest = list.subspan(taken, left - taken);
 		rows_.measure(shield, kGraphMetric, rest, scratch.data());
+		size_t shielded = 0;
+		for (size_t i = 0; i < rest.size(); i++)
+			shielded += scratch[i] * weight < rest[i].distance * own_weight;
+		if (hnsw::is_hub(shielded, rest.size(), taken, limit))
+			continue;
 		left = taken;
 		for (size_t i = 0; i < rest.size(); i++) {
 			const NearRow candidate = list[left] = rest[i];

@@ -172,7 +172,7 @@ void Linker::search(int level, uint32_t entry, uint32_t ef)
 /* Reduces found_ to the neighbours that the point gets. */
 void Linker::select(int level)
 {
-	kept_.resize(LayerSearch::kMaxSlots);
+	kept_.resize(found_.size());
 	const uint32_t limit = neighbours_at_first(*state_.levels[level].layout, static_cast<uint32_t>(state_.options.m));
 	const uint32_t count =
 		select_neighbours(state_.distance, query_.value, found_.begin(), found_.size(), limit, kept_.begin(),
@@ -266,7 +266,7 @@ int Linker::make_slot(const BackEdge &edge, NodeRecord record)
 	/* The new one is named by the slot behind the last. */
 	neighbours_.push_back({edge.length, count});
 	std::sort(neighbours_.begin(), neighbours_.end(), nearer);
-	kept_.resize(count);
+	kept_.resize(count + 1);
 	const uint32_t taken =
 		select_neighbours(state_.distance, state_.value(edge.level, edge.from), neighbours_.begin(), count + 1, count,
 						  kept_.begin(), [&](uint32_t i) {

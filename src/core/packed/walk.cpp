@@ -144,11 +144,38 @@ WalkEnd Walk::settle(const Graph &graph, const EndRule &rule)
 		return end;
 	if (measured_.empty())
 		return WalkEnd::kBroken;
+	if (expanded_ >= rule.most_steps && !graph.shape.lean && codes_are_blind(graph))
+		return WalkEnd::kTooCoarse;
 	/* A product errs by the query's length, however near the node is. */
 	constexpr float kLeastProductErrors = 2;
 	if (query_->by_product && spread() < kLeastProductErrors * recent_error_ * std::sqrt(query_->norm_squared))
 		return WalkEnd::kTooCoarse;
 	return kLeastErrors * recent_error_ < std::sqrt(std::max(spread(), 0.0f)) ? end : WalkEnd::kTooCoarse;
+}
+
+/* Whether estimates err by more than the scores of arbitrary nodes differ. That happens if most of the query points in
+ * a direction in which the nodes are alike. Among random vectors, the error is at most three quarters of that. */
+bool Walk::codes_are_blind(const Graph &graph)
+{
+	constexpr uint64_t kSample = 32;
+	constexpr double kMostErrorPerDeviation = 1.5;
+	const uint64_t highest = graph.state->highest.load(std::memory_order_acquire);
+	double count = 0, sum = 0, squares = 0;
+	for (uint64_t i = 1; i <= kSample; i++) {
+		const auto record = static_cast<uint32_t>(highest * i / kSample);
+		Reading reading;
+		if (!is_record(graph, record) || !read(graph, record, record, &reading) ||
+			reading.head.state == NodeState::kFree)
+			continue;
+		const double offset = double{reading.score} - best_;
+		count++;
+		sum += offset;
+		squares += offset * offset;
+	}
+	if (2 * count < kSample)
+		return false;
+	const double deviation = std::sqrt((squares - sum * sum / count) / (count - 1));
+	return code_error(recent_norm_, spread()) > kMostErrorPerDeviation * deviation;
 }
 
 /* The next record is chosen before the current one is read, so that it is already on its way. */

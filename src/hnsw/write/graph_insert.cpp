@@ -6,6 +6,7 @@
 
 #include "hnsw/copy/refresh.h"
 #include "hnsw/pages/value_pages.h"
+#include "hnsw/write/recent_nodes.h"
 #include "pg/injection.h"
 
 namespace vecext::hnsw {
@@ -67,6 +68,9 @@ void find_near_nodes(Insertion &insertion, const Shortlist *shortlist, Precision
 	if (!insertion.shortlisted && search.is_rough())
 		ground.met = search.search_ground(&ground.nodes);
 	search_levels(insertion);
+	const std::span<FoundNode> all = add_recent_region(search, {ground.nodes, ground.met});
+	ground.nodes = all.data();
+	ground.met = all.size();
 }
 
 bool join_equal_node(const Insertion &insertion)
@@ -217,6 +221,7 @@ InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue 
 		set_entry_point(writer.graph().index(), highest, level);
 	if (writer.search().is_rough()) /* helpers that begin after this row must find it in the copy */
 		refresh_copy(writer.graph());
+	note_recent_node(writer.graph().index(), insertion.node);
 	return {Inserted::kAsNode, insertion.node};
 }
 

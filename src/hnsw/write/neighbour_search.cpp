@@ -159,7 +159,7 @@ uint32 NeighbourSearch::choose_neighbours(FoundNode *found, uint32 count, int le
 	const uint32 limit = neighbours_at_first(level);
 	auto *nodes = memory().allocate<FoundNode>(count + 1);
 	auto *candidates = memory().allocate<Candidate>(count + 1);
-	auto *kept = memory().allocate<uint32>(limit + 1);
+	auto *kept = memory().allocate<uint32>(count + 1);
 	uint32 n = 0, last = count;
 	for (uint32 i = 0; i < count; i++)
 		nodes[found[i].id != skip ? n++ : --last] = found[i];

@@ -135,8 +135,6 @@ def random_tables(choices: Choices) -> Tables:
         metric, operator, function = choices.pick("metric", [d for d in FLOAT_DISTANCES if d[0] != "l1"])
         rows, dims = choices.pick("size", DEFAULT_FORMAT_SIZES)
         layout = "copy = off" if graph == PAGES else ""
-        if metric == "l2":
-            choices.made["zeros"] = 0  # They lower the recall of such a graph to about 0.8.
     else:
         type_name = choices.pick("type", ["vector", "halfvec", "sparsevec", "bit"], plain=0.4)
         metric, operator, function = choices.pick("metric", BIT_DISTANCES if type_name == "bit" else FLOAT_DISTANCES)

@@ -1,0 +1,70 @@
+-- hard_data.sql: searches keep their recall on data that misleads a plain HNSW graph.
+SELECT no_plan();
+
+DO 'BEGIN PERFORM setseed(0.1); END';
+SET max_parallel_maintenance_workers = 0;
+SET jit = off;
+CREATE FUNCTION noise(size float8) RETURNS vector
+RETURN ARRAY(SELECT size * (random() - 0.5) FROM generate_series(1, 128))::vector;
+CREATE TABLE wave AS SELECT power, n, ARRAY(SELECT (j > 1)::int * sin(n * j ^ power) FROM generate_series(1, 128) j)::vector AS v
+FROM generate_series(1, 3) power, generate_series(0, 96) n;
+-- These have few true dimensions, and their first element is zero.
+CREATE TABLE mixture AS SELECT id, a.v + b.v + c.v AS v FROM generate_series(1, 6000) id
+JOIN wave a ON (a.power, a.n) = (1, id % 83) JOIN wave b ON (b.power, b.n) = (2, id % 97) JOIN wave c ON (c.power, c.n) = (3, id % 89)
+ORDER BY id;
+
+-- Indexes the rows of one query, and searches for the vectors of another, with the copy and on pages.
+CREATE FUNCTION keeps_recall(name text, rows text, queries text, metric text, k int, least_recall numeric,
+	options text = 'm = 16', by_inserts bool = false) RETURNS SETOF text LANGUAGE plpgsql SET hnsw.use_copy = on AS $$
+DECLARE
+	nearest text := format('SELECT id FROM item ORDER BY v %s q LIMIT %s', '{"l2": "<->", "cosine": "<=>", "ip": "<#>"}'::json ->> metric, k);
+	recall numeric;
+BEGIN
+	EXECUTE format('CREATE TABLE item AS SELECT id, v::vector(128) FROM (%s) s (id, v)', rows);
+	EXECUTE format('CREATE TABLE ask AS SELECT q, ARRAY(%s) AS best FROM (%s) s (q)', nearest, queries);
+	CREATE TABLE later AS SELECT * FROM item WHERE by_inserts;
+	IF by_inserts THEN
+		TRUNCATE item;
+	END IF;
+	EXECUTE format('CREATE INDEX item_v ON item USING hnsw (v vector_%s_ops) WITH (%s)', metric, options);
+	INSERT INTO item SELECT * FROM later ORDER BY id;
+	ANALYZE item;
+	PERFORM hnsw_merge('item_v'), hnsw_prewarm('item_v');
+	FOR use_copy IN 0..1 LOOP
+		PERFORM set_config('hnsw.use_copy', use_copy::text, true);
+		EXECUTE format('SELECT avg((id = ANY (best))::int) FROM ask, LATERAL (%s) s', nearest) INTO recall;
+		RETURN NEXT cmp_ok(recall, '>=', least_recall, format('%s, %s', name, (ARRAY['on pages', 'with a copy'])[use_copy + 1]));
+	END LOOP;
+	DROP TABLE item, ask, later;
+END $$;
+SET enable_seqscan = off;
+
+SELECT keeps_recall(name, format('SELECT i, noise(CASE WHEN i %% 300 = 1 THEN %s ELSE 1 END) FROM generate_series(1, 1500) i', size),
+	'SELECT noise(1) FROM generate_series(1, 30)', 'l2', 10, 0.95, options, by_inserts)
+FROM (VALUES ('zero vectors', 0, 'm = 16', false), ('short vectors', 0.05, 'm = 16', false),
+	('zero vectors in a plain index', 0, 'layout = plain', false), ('inserted zero vectors', 0, 'm = 16', true)) t (name, size, options, by_inserts);
+
+SELECT keeps_recall('outliers', $$SELECT id, CASE WHEN id % 60 = 0 THEN noise(1) ELSE v + array_fill(1.2, '{128}')::vector END FROM mixture$$,
+	'SELECT v FROM item WHERE id % 60 = 0', 'cosine', 1, 0.96);
+
+SELECT keeps_recall('queries unlike the rows', 'TABLE mixture',
+	$$SELECT '[400]' || subvector(v, 2, 127) FROM item WHERE id % 200 = 0$$, 'ip', 10, 0.97);
+
+CREATE TABLE chunk AS
+WITH topic AS (SELECT noise(1) AS v FROM generate_series(1, 12)),
+	document AS (SELECT row_number() OVER () AS d, v + noise(0.6) AS v FROM (SELECT v, generate_series(1, 12) FROM topic) t)
+SELECT d * 50 - c AS id, v + noise(0.3) AS v FROM document, generate_series(1, 50) c;
+SELECT keeps_recall(name, format('SELECT %s, v FROM chunk', place), 'SELECT v FROM item WHERE id % 29 = 0', 'cosine', 1, 0.98, options, true)
+FROM (VALUES ('documents of four clients in turns', 'id % 1800 * 4 + id / 1800', 'm = 16'),
+	('documents in order, linked at once', 'id', 'pending_limit = 0')) t (name, place, options);
+
+-- This TRUNCATE keeps the file, so the session remembers nodes beyond its end.
+BEGIN;
+CREATE TABLE emptied (v vector(128));
+CREATE INDEX ON emptied USING hnsw (v vector_l2_ops) WITH (layout = plain, pending_limit = 0);
+INSERT INTO emptied SELECT v FROM chunk LIMIT 300;
+TRUNCATE emptied;
+SELECT lives_ok('INSERT INTO emptied SELECT v FROM chunk LIMIT 30', 'an index takes rows after it was emptied in place');
+COMMIT;
+
+SELECT * FROM finish();
