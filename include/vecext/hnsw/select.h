@@ -45,13 +45,13 @@ inline float comparable(const GraphDistance &distance, const Value &value) noexc
 }
 
 /* A *hub* is a neighbour that would shield nearly all the candidates behind it, as a vector near the centre of the data
- * does. Its own list cannot lead to all of them, so it shields none. Hubs get at most half of the `limit` places, so
+ * does. Its own list cannot lead to all of them, so it shields none. Hubs get only the first of `limit` places, so
  * that a tight group cannot crowd out the ways beyond it. `taken` includes this neighbour. */
 inline bool is_hub(size_t shielded, size_t candidates, size_t taken, size_t limit) noexcept
 {
-	constexpr size_t kFewestCandidates = 12, kMostSparedOneIn = 10;
+	constexpr size_t kFewestCandidates = 12, kMostSparedOneIn = 10, kMostHubs = 10;
 	return candidates >= kFewestCandidates && (candidates - shielded) * kMostSparedOneIn <= candidates &&
-		   2 * taken <= limit;
+		   taken <= std::min(limit / 2, kMostHubs);
 }
 
 /* Which of `count` candidates, sorted by distance to the node, are kept: at most `limit`.

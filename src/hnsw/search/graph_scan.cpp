@@ -23,7 +23,6 @@ namespace {
 
 using candidates::BatchEnd;
 using candidates::Demand;
-using candidates::Precision;
 using candidates::Stop;
 
 constexpr uint64 kMostEf = 4000; /* of a beam that is widened */
@@ -87,7 +86,7 @@ public:
 	bool refine(candidates::Candidate &candidate) override
 	{
 		const FoundRow &row = found_.rows[candidate.entry];
-		if (candidate.precision == Precision::kIndex)
+		if (candidate.precision == candidates::Precision::kIndex)
 			return decide_near_tie(row, candidate);
 		search_->stats->rescored++;
 		if (search_->query.rescore != RescoreFrom::kIndex || row.node == kNoNode)
