@@ -123,19 +123,14 @@ bool has_dead_rows(Vacuum &vacuum, Page page)
 
 void remove_dead_rows(Vacuum &vacuum, NodeHeader *header)
 {
-	int kept = 0;
-	uint16 killed = 0;
-	for (int i = 0; i < header->row_count; i++) {
+	uint32 dead = 0;
+	for (int i = 0; i < header->row_count; i++)
 		if (is_dead(vacuum, header->rows[i])) {
 			vacuum.stats->tuples_removed++;
-			continue;
+			dead |= 1U << i;
 		}
-		killed |= row_killed(*header, i) << kept;
-		header->rows[kept++] = header->rows[i];
-	}
-	header->row_count = kept;
-	header->reserved = killed;
-	if (kept == 0)
+	remove_node_rows(*header, dead);
+	if (header->row_count == 0)
 		header->state = NodeState::kDeleted;
 }
 

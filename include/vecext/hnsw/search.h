@@ -130,6 +130,10 @@ struct LayerSearch {
 	VisitedSet visited;      /* plain layouts: scored nodes */
 	EstimateTable estimates; /* coded layouts */
 	DiscardedCandidates discarded;
+	/* Candidates that are exactly as far as the node that led to them wait here until the beam has run out. They may
+	 * be a chain of equal values, which would fill the beam before it has looked anywhere else. */
+	ArenaVector<Candidate> ties;
+	float tied_at = NAN; /* that distance, while run_beam() holds ties back */
 	BeamStretch stretch; /* for the next search_layer(), which clears it */
 	/* Compact layouts, if positive: found() may be left out for nodes that lie so far beyond the beam. */
 	float screen_margin = 0;
@@ -150,6 +154,8 @@ struct LayerSearch {
 		visited.init(arena, layout.coded() ? 0 : ef * 32);
 		estimates.init(arena, layout.coded() ? ef * 8 : 0);
 		discarded.init(arena);
+		ties.init(arena, 0);
+		tied_at = NAN;
 		partial = arena.allocate<float>(kMaxSlots);
 		ids = arena.allocate<uint32_t>(kMaxSlots);
 	}
@@ -192,11 +198,24 @@ struct LayerSearch {
 	{
 		Candidate dropped;
 		if (distance < beam.threshold()) {
-			if (beam.insert(distance, id, &dropped) && keep_discarded)
+			if (distance == tied_at)
+				ties.push_back({distance, id});
+			else if (beam.insert(distance, id, &dropped) && keep_discarded)
 				discarded.push(dropped);
 		} else if (keep_discarded) {
 			discarded.push({distance, id});
 		}
+	}
+	/* False if none were held back. */
+	bool offer_ties()
+	{
+		const bool any = !ties.empty();
+		tied_at = NAN;
+		for (const Candidate &tie : ties)
+			if (!coded || is_current(tie))
+				offer(tie.distance, tie.id);
+		ties.clear();
+		return any;
 	}
 	/* Estimates of nodes that may have others: partial[j] of ids[j], for j < count. */
 	void offer_estimates(uint32_t count)
@@ -307,6 +326,8 @@ void expand_coded(Graph &graph, const SearchQuery &query, LayerSearch &search, C
 	 * estimate that would move a waiting node out of the beam is passed over. */
 	const float limit = search.keep_discarded ? std::numeric_limits<float>::infinity() : search.beam.threshold();
 	const float from = query.neighbour_base(base, count, search.partial);
+	if (!std::isnan(search.tied_at))
+		search.tied_at = base;
 	search.offer_estimates(search.keep_below(limit, from, count));
 	search.fit_beam(node.distance, base);
 }
@@ -452,9 +473,11 @@ void run_beam(Graph &graph, const SearchQuery &query, LayerSearch &search, Found
 {
 	constexpr uint32_t kAheadFrom = 16;
 	Candidate current, next;
-	bool more = search.take(&current);
+	bool more = search.take(&current), holds_ties = true;
 	while (more) {
 		graph.poll();
+		if (holds_ties)
+			search.tied_at = current.distance;
 		const bool ahead = search.beam.size() >= kAheadFrom && search.beam.is_full() && search.take(&next);
 		if (ahead || search.beam.peek(&next))
 			graph.prefetch(next.id);
@@ -467,6 +490,10 @@ void run_beam(Graph &graph, const SearchQuery &query, LayerSearch &search, Found
 			current = next;
 		else
 			more = search.take(&current);
+		if (!more && search.offer_ties()) {
+			holds_ties = false;
+			more = search.take(&current);
+		}
 	}
 }
 

@@ -42,9 +42,10 @@ enum class WalkEnd {
 };
 
 /* Measures the nodes of a lean graph, once each. It returns a graph distance, or NaN for a node that is gone.
- * `next` is likely to follow. */
+ * `next` is likely to follow. `peek` returns the same for any node, which does not become a result by that. */
 struct NodeMeasure {
 	float (*distance)(void *state, uint32_t node, uint32_t next);
+	float (*peek)(void *state, uint32_t node);
 	void *state;
 };
 
@@ -73,16 +74,25 @@ private:
 		float score;
 		uint32_t record;
 	};
+	/* Nodes with one vector. They take one rank together, so that they cannot end the walk early. */
+	struct Twins {
+		float score, bias;
+		uint32_t met;
+	};
+	static constexpr uint32_t kTwinSlots = 61;
 
 	bool read(const Graph &graph, uint32_t record, uint32_t next, Reading *reading);
 	uint32_t descend_level(const Graph &graph, uint32_t record, uint32_t level);
 	WalkEnd walk_on(const Graph &graph, uint32_t pause);
 	bool step(const Graph &graph, uint32_t record, uint32_t next);
-	void note(const Reading &reading);
+	uint32_t count_twin(const Reading &reading);
+	bool note(const Reading &reading);
+	void rank_node(const Reading &reading);
 	void raise_rank();
 	void expand_deferred(const Graph &graph);
 	float code_error(float norm_squared, float spread) const;
 	bool codes_are_blind(const Graph &graph);
+	float peek(const Graph &graph, uint32_t record);
 	void set_limits();
 	bool keep_score(float score);
 	float spread() const;
@@ -96,7 +106,8 @@ private:
 	Candidates candidates_;
 	ArenaVector<Deferred> deferred_;
 	ArenaVector<Measured> measured_;
-	ArenaVector<float> nearest_; /* a max-heap of the `rank` best scores */
+	ArenaVector<float> nearest_;   /* a max-heap of the `rank` best scores */
+	Twins twins_[kTwinSlots] = {}; /* by score; a collision only starts the count again */
 	float best_ = 0;
 	float recent_spread_ = 0, recent_error_ = 0,
 		  recent_norm_ = 0;                   /* means over the nodes that last became one of those */

@@ -2,6 +2,7 @@
 #include "vecext/packed/walk.h"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <cstring>
 
@@ -144,7 +145,7 @@ WalkEnd Walk::settle(const Graph &graph, const EndRule &rule)
 		return end;
 	if (measured_.empty())
 		return WalkEnd::kBroken;
-	if (expanded_ >= rule.most_steps && !graph.shape.lean && codes_are_blind(graph))
+	if (expanded_ >= rule.most_steps && codes_are_blind(graph))
 		return WalkEnd::kTooCoarse;
 	/* A product errs by the query's length, however near the node is. */
 	constexpr float kLeastProductErrors = 2;
@@ -163,11 +164,9 @@ bool Walk::codes_are_blind(const Graph &graph)
 	double count = 0, sum = 0, squares = 0;
 	for (uint64_t i = 1; i <= kSample; i++) {
 		const auto record = static_cast<uint32_t>(highest * i / kSample);
-		Reading reading;
-		if (!is_record(graph, record) || !read(graph, record, record, &reading) ||
-			reading.head.state == NodeState::kFree)
+		const double offset = double{peek(graph, record)} - best_;
+		if (!std::isfinite(offset))
 			continue;
-		const double offset = double{reading.score} - best_;
 		count++;
 		sum += offset;
 		squares += offset * offset;
@@ -176,6 +175,20 @@ bool Walk::codes_are_blind(const Graph &graph)
 		return false;
 	const double deviation = std::sqrt((squares - sum * sum / count) / (count - 1));
 	return code_error(recent_norm_, spread()) > kMostErrorPerDeviation * deviation;
+}
+
+/* The score of a record that is no part of the walk. It is not finite if there is no node. */
+float Walk::peek(const Graph &graph, uint32_t record)
+{
+	if (!is_record(graph, record))
+		return kFar;
+	Reading reading;
+	if (!graph.shape.lean)
+		return read(graph, record, record, &reading) && reading.head.state != NodeState::kFree ? reading.score : kFar;
+	Head &shared = graph.head(record);
+	if (!read_record(shared, [&] { reading.head = shared; }) || reading.head.state == NodeState::kFree)
+		return kFar;
+	return measure_.peek(measure_.state, reading.head.node) / query_->to_distance - query_->shift;
 }
 
 /* The next record is chosen before the current one is read, so that it is already on its way. */
@@ -210,26 +223,45 @@ bool Walk::step(const Graph &graph, uint32_t record, uint32_t next)
 		return false;
 	if (reading.head.state == NodeState::kFree || reading.head.level != 0 || !std::isfinite(reading.score))
 		return true; /* it was removed, or reused, after the edge to it was read */
-	if (reading.score < expand_below_) {
-		expanded_++;
+	constexpr uint32_t kTwinsPerRank = 2;
+	const uint32_t twins = count_twin(reading);
+	if (reading.score < expand_below_ && twins / kTwinsPerRank < rule_.rank) {
+		expanded_ += twins == 0;
 		candidates_.meet(graph, {reading.targets, slots_in(graph, reading.head)});
 		candidates_.estimate(graph, query_->weights, kCodesAhead);
 	} else {
 		deferred_.push_back({reading.score, record});
 	}
-	if (reading.head.state == NodeState::kLive)
-		note(reading);
+	if (reading.head.state == NodeState::kLive && note(reading) && twins == 0)
+		rank_node(reading);
 	set_limits();
 	return true;
 }
 
-void Walk::note(const Reading &reading)
+/* Returns how many live nodes with the same vector came before. */
+uint32_t Walk::count_twin(const Reading &reading)
+{
+	if (reading.head.state != NodeState::kLive)
+		return 0;
+	Twins &twins = twins_[std::bit_cast<uint32_t>(reading.score) % kTwinSlots];
+	if (twins.score != reading.score || twins.bias != reading.head.bias)
+		twins = {reading.score, reading.head.bias, 0};
+	return twins.met++;
+}
+
+bool Walk::note(const Reading &reading)
 {
 	const Head &head = reading.head;
 	const Bounds bounds = query_->likely_bounds(head, reading.score);
 	if (!(bounds.least <= bounds.most))
-		return; /* only a damaged record has none */
+		return false; /* only a damaged record has none */
 	measured_.push_back({reading.score, bounds, head.node, head.row, head.row_count});
+	return true;
+}
+
+void Walk::rank_node(const Reading &reading)
+{
+	const Head &head = reading.head;
 	if (reading.score < best_) {
 		best_ = reading.score;
 		last_nearer_ = expanded_;

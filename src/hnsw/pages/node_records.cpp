@@ -153,7 +153,7 @@ void place_record(const PageGraph &graph, const NodeSlot &slot, IndexState *stat
 			UnlockReleaseBuffer(buffer);
 }
 
-bool add_row(const PageGraph &graph, uint32 id, const RowId &row, const PendingSource &source)
+bool add_row(const PageGraph &graph, uint32 id, const RowId &row, const PendingSource &source, uint32 leaving)
 {
 	const IndexFormat &format = graph.handle().format;
 	Buffer pending = InvalidBuffer;
@@ -166,12 +166,13 @@ bool add_row(const PageGraph &graph, uint32 id, const RowId &row, const PendingS
 	bool known = false;
 	for (int i = 0; old != nullptr && i < old->row_count; i++)
 		known = known || old->rows[i] == row;
-	const bool fits = old != nullptr && old->state == NodeState::kLive && (known || old->row_count < kMaxRowsPerNode);
+	const bool fits =
+		old != nullptr && old->state == NodeState::kLive && (known || leaving != 0 || old->row_count < kMaxRowsPerNode);
 	if (fits) {
 		PageChange change(graph.index(), false);
 		if (!known) {
 			NodeHeader &header = record_in(change.edit(buffer), buffer, present).header();
-			header.reserved &= ~(1u << header.row_count); /* the new row is not known dead */
+			remove_node_rows(header, leaving);
 			header.rows[header.row_count++] = row;
 		}
 		if (BufferIsValid(pending)) {
@@ -185,6 +186,20 @@ bool add_row(const PageGraph &graph, uint32 id, const RowId &row, const PendingS
 	if (BufferIsValid(pending))
 		UnlockReleaseBuffer(pending);
 	return fits;
+}
+
+void remove_node_rows(NodeHeader &header, uint32 leaving)
+{
+	int kept = 0;
+	uint16 killed = 0;
+	for (int i = 0; i < header.row_count; i++) {
+		if ((leaving >> i & 1) != 0)
+			continue;
+		killed |= row_killed(header, i) << kept;
+		header.rows[kept++] = header.rows[i];
+	}
+	header.row_count = kept;
+	header.reserved = killed;
 }
 
 } /* namespace vecext::hnsw */

@@ -43,8 +43,12 @@ bool take_value_page(const PageGraph &graph, const ValueRef &stored, NodeSlot *s
 void place_record(const PageGraph &graph, const NodeSlot &slot, IndexState *state, const uint8 *record, uint32 below,
 				  const PendingSource &source);
 
-/* Adds a row to a node with the same value; false when its row list is full. */
-bool add_row(const PageGraph &graph, uint32 id, const RowId &row, const PendingSource &source);
+/* Adds a row to a node with the same value; false when its row list is full. The rows with a bit in `leaving` go
+ * in the same change. */
+bool add_row(const PageGraph &graph, uint32 id, const RowId &row, const PendingSource &source, uint32 leaving = 0);
+
+/* Removes the rows that have a bit in `leaving`. The others keep their order and their hints. */
+void remove_node_rows(NodeHeader &header, uint32 leaving);
 
 /* The header of a record on a page, or in an image of it. */
 inline NodeHeader *header_at(Page page, const IndexFormat &format, int level_class, uint32 slot)

@@ -74,7 +74,7 @@ bool CopyWalk::begin(IndexSearch *search)
 	search->way = GraphWay::kOtherSearch;
 	if (!query_.prepare(arena, graph, reader.handle->space, search->query.core.value, search->query.projection))
 		return false;
-	if (walk_.begin(arena, graph, &query_, {score_on_page, this}))
+	if (walk_.begin(arena, graph, &query_, {score_on_page, peek_on_page, this}))
 		return run_round(*open.copy, promised_ef(wants));
 	search->way = blurred_ > kMostBlurred ? GraphWay::kTooCoarse : GraphWay::kChanged;
 	return false;
@@ -137,6 +137,15 @@ float CopyWalk::score_on_page(void *state, uint32 node, uint32 next)
 					collect(id, header, distance, code);
 				});
 	walk.blurred_ += search->query.core.estimator.is_blurred(score);
+	return score;
+}
+
+float CopyWalk::peek_on_page(void *state, uint32 node)
+{
+	IndexSearch *search = static_cast<CopyWalk *>(state)->search_;
+	float score = std::numeric_limits<float>::quiet_NaN();
+	score_nodes(search->reader.graph, search->query.core, search->layer.counters, &node, 1,
+				[&](uint32, const NodeHeader &, float distance, const void *) { score = distance; });
 	return score;
 }
 

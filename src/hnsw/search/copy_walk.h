@@ -34,6 +34,7 @@ private:
 	static constexpr size_t kTogether = 16; /* nodes whose memory is prefetched at once */
 
 	static float score_on_page(void *state, uint32 node, uint32 next);
+	static float peek_on_page(void *state, uint32 node);
 	bool run_round(const SharedCopy &copy, uint32 ef);
 	GraphWay settle(const SharedCopy &copy, uint32 ef);
 	bool collect_nearest();

@@ -5,6 +5,7 @@
 #include "hnsw/write/edge_writer.h"
 
 #include "hnsw/pages/node_records.h"
+#include "hnsw/write/twins.h"
 #include "pg/injection.h"
 
 #include "vecext/hnsw/select.h"
@@ -45,6 +46,8 @@ bool EdgeWriter::add_edges_to(uint32 id, const FoundNode *neighbours, uint32 cou
 
 bool EdgeWriter::add_edge(const FoundNode &from, uint32 to)
 {
+	if (chain_behind(from, to))
+		return true;
 	const ProjectedValue projected = search_.project(from);
 	bool present = false, taken = false;
 	if (is_full(from.id, to, &present) && choose_anew(from, projected, to, &taken))
@@ -59,10 +62,30 @@ void EdgeWriter::link_somewhere(uint32 id, const FoundNode *near, uint32 count)
 		if (near[k].id == id)
 			return;
 	for (uint32 k = 0; k < count; k++)
-		if (use_free_slot(near[k], id))
+		if (chain_behind(near[k], id) || use_free_slot(near[k], id))
 			return;
 	if (count > 0)
 		force_edge(near[0], id);
+}
+
+/* If the point is a twin of `head`, it becomes the first of its chain (twins.h). It leads to the former first before
+ * that one loses its edge. */
+bool EdgeWriter::chain_behind(const FoundNode &head, uint32 to)
+{
+	if (search_.is_rough() || !search_.has_same_value(head))
+		return false;
+	const auto slot_for = [&](uint32 id) {
+		int slot = -1;
+		graph().visit(head.id, [&](ConstNodeRecord record) { slot = find_edge(record, id); });
+		return slot;
+	};
+	if (slot_for(to) >= 0)
+		return true;
+	const uint32 first = next_twin(search_, head.id, {});
+	if (first == kNoNode)
+		return use_free_slot(head, to) || force_edge(head, to);
+	lead_to(first, to);
+	return put_edge(head, search_.project(head), slot_for(first), to);
 }
 
 bool EdgeWriter::use_free_slot(const FoundNode &from, uint32 to)

@@ -52,6 +52,7 @@ public:
 	void set_edge(const NodeRecord &record, uint32 slot, const FoundNode &to);
 
 private:
+	bool chain_behind(const FoundNode &head, uint32 to);
 	bool use_free_slot(const FoundNode &from, uint32 to);
 	bool force_edge(const FoundNode &from, uint32 to);
 	bool replace_edge(const FoundNode &from, const ProjectedValue &projected, int slot, uint32 to);

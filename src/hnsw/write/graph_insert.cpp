@@ -7,6 +7,7 @@
 #include "hnsw/copy/refresh.h"
 #include "hnsw/pages/value_pages.h"
 #include "hnsw/write/recent_nodes.h"
+#include "hnsw/write/twins.h"
 #include "pg/injection.h"
 
 namespace vecext::hnsw {
@@ -73,16 +74,16 @@ void find_near_nodes(Insertion &insertion, const Shortlist *shortlist, Precision
 	ground.met = all.size();
 }
 
-bool join_equal_node(const Insertion &insertion)
+/* A node with the row's value, or kNoNode. A deleted one has no rows, and takes none. */
+uint32 equal_node(const Insertion &insertion)
 {
 	const LevelNodes &near = insertion.near[0];
 	/* Equal values are nearest to each other, except by inner product. */
 	const bool any = insertion.handle().metric() == Metric::kInnerProduct || insertion.handle().format.exact_in_heap();
 	for (uint32 i = 0; i < near.met && (any || near.nodes[i].distance <= near.nodes[0].distance); i++)
-		if (insertion.search().has_same_value(near.nodes[i]) &&
-			add_row(insertion.graph(), near.nodes[i].id, insertion.row, insertion.source))
-			return true;
-	return false;
+		if (near.nodes[i].row_count > 0 && insertion.search().has_same_value(near.nodes[i]))
+			return near.nodes[i].id;
+	return kNoNode;
 }
 
 void choose_neighbours(Insertion &insertion)
@@ -172,6 +173,17 @@ uint32 place_node(Insertion &insertion, const ValueRef &stored)
 	return below;
 }
 
+InsertedRow insert_equal_row(Insertion &insertion, uint32 head, const ValueRef &stored)
+{
+	NeighbourSearch &search = insertion.search();
+	if (join_twins(search, head, insertion.row, insertion.source))
+		return {Inserted::kIntoNode, kNoNode};
+	const uint32 twin =
+		place_row(insertion.writer, insertion.row, insertion.value, stored, insertion.source, {&head, 1});
+	relink(insertion.writer, twin);
+	return {Inserted::kAsNode, twin};
+}
+
 void set_entry_point(Relation index, uint32 id, uint32 level)
 {
 	PAUSE_POINT("entry point");
@@ -211,8 +223,8 @@ InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue 
 	find_near_nodes(insertion, shortlist, Precision::kRough);
 	if (writer.search().is_too_rough(writer.search().value(), {insertion.near[0].nodes, insertion.near[0].met}))
 		find_near_nodes(insertion, shortlist, Precision::kExact);
-	if (join_equal_node(insertion))
-		return {Inserted::kIntoNode, kNoNode};
+	if (const uint32 head = equal_node(insertion); head != kNoNode)
+		return insert_equal_row(insertion, head, stored);
 	if (linked >= 0 && writer.search().is_among_deleted())
 		return {Inserted::kNot, kNoNode};
 	choose_neighbours(insertion);

@@ -141,10 +141,24 @@ void add_unshielded(Repair &repair, const FoundNode *found, uint32 count, uint32
 
 /* ---- most are lost ---- */
 
+/* Of the point (twins.h). With rough values, near copies count too. */
+bool are_all_twins(NeighbourSearch &search, std::span<const FoundNode> nodes)
+{
+	return std::ranges::all_of(nodes, [&](const FoundNode &node) { return search.has_same_value(node); });
+}
+
+bool leads_only_to_twins(NeighbourSearch &search, uint32 id)
+{
+	FoundNode *neighbours;
+	const uint32 count = search.load_neighbours(id, &neighbours);
+	return are_all_twins(search, {neighbours, count});
+}
+
 /* To a record that lost most of its neighbours: others found by a search, as for a
  * new one, among those that are sound. Where most of a graph is gone, nodes are so
  * linked one after the other as a build does it; the first ones meet few that are
- * near and get the long edges that later ones do not find. */
+ * near and get the long edges that later ones do not find. A twin needs only its head, or else
+ * becomes the head. */
 void add_found(Repair &repair)
 {
 	const uint32 start = repair.remainder.starts[repair.level];
@@ -156,7 +170,13 @@ void add_found(Repair &repair)
 	SoundGraph sound(repair.writer.graph(), repair.remainder, start);
 	FoundNode *found;
 	const uint32 met = repair.search().search_part(sound, entries, 1 + repair.count, &found);
-	add_unshielded(repair, found, met, repair.search().neighbours_at_first(repair.level));
+	const FoundNode *head = std::find_if(found, found + met, [&](const FoundNode &node) {
+		return node.id != repair.id && repair.search().has_same_value(node);
+	});
+	if (head == found + met || leads_only_to_twins(repair.search(), head->id))
+		add_unshielded(repair, found, met, repair.search().neighbours_at_first(repair.level));
+	else if (!repair.has(head->id))
+		repair.neighbours[repair.count++] = *head;
 }
 
 /* ---- a few are lost ---- */
@@ -314,15 +334,19 @@ void repair_record(EdgeWriter &writer, Remainder &remainder, uint32 id, const ui
 		return;
 	Repair repair = begin_repair(writer, remainder, id, header.level, lost, lost_count);
 	NeighbourSearch &search = writer.search();
+	const auto needs_search = [&] {
+		return lost_count > repair.kept_count || are_all_twins(search, {repair.neighbours, repair.kept_count});
+	};
 	if (search.is_rough() &&
-		(lost_count > repair.kept_count || search.is_too_rough(search.value(), {repair.neighbours, repair.count}))) {
+		(needs_search() || search.is_too_rough(search.value(), {repair.neighbours, repair.count}))) {
 		if (!search.begin_at(id, &header))
 			return;
 		load_kept(repair);
 	}
-	if (lost_count > repair.kept_count)
+	const bool searches = needs_search();
+	if (searches)
 		add_found(repair);
-	if (lost_count <= repair.kept_count || repair.count == 0) {
+	if (!searches || repair.count == 0) {
 		add_from_around(repair);
 		add_heirs(repair);
 	}

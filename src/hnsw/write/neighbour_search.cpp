@@ -52,6 +52,10 @@ bool NeighbourSearch::begin_at(uint32 id, NodeHeader *header, Precision precisio
 	if (!load_node(id, &node, header))
 		return false;
 	set_point({node.value, node.value_bytes});
+	/* Encoding what a code decodes to need not give that code again. */
+	if (handle_->format.exact_in_heap())
+		point_.has_code = graph_.visit(
+			id, [&](ConstNodeRecord record) { memcpy(own_code_, record.value(), record.layout->value_bytes); });
 	return true;
 }
 
@@ -142,11 +146,37 @@ uint32 NeighbourSearch::load_nearest(ArenaVector<MetNode> &met, FoundNode **foun
 		if (!load_node(met.back().id, &node, &header) || !counts(header))
 			continue;
 		node.distance = distance_to(node.value);
-		nodes.push_back(node);
+		add_distinct(nodes, node);
 	}
 	std::sort(nodes.begin(), nodes.end(), nearer);
 	*found = nodes.begin();
 	return nodes.size();
+}
+
+/* Twins come one after the other, and the one with the most edges stays. Rough values near the point all stay, for
+ * is_too_rough(). */
+void NeighbourSearch::add_distinct(ArenaVector<FoundNode> &nodes, const FoundNode &node)
+{
+	const auto is_twin = [&](const FoundNode &other) {
+		if (is_rough_)
+			return packed::are_blurred(distance(), node.value, other.value) &&
+				   !packed::are_blurred(distance(), node.value, point_.value);
+		return node.value_bytes == other.value_bytes &&
+			   memcmp(node.value.data, other.value.data, node.value_bytes) == 0;
+	};
+	const auto edges_of = [&](uint32 id) {
+		uint32 ids[LayerSearch::kMaxSlots];
+		const uint32 slots = copy_ids(id, ids);
+		return slots - std::count(ids, ids + slots, kNoNode);
+	};
+	for (uint32 i = nodes.size(); i-- > 0 && nodes[i].distance == node.distance;) {
+		if (!is_twin(nodes[i]))
+			continue;
+		if (edges_of(node.id) > edges_of(nodes[i].id))
+			nodes[i] = node;
+		return;
+	}
+	nodes.push_back(node);
 }
 
 uint32 NeighbourSearch::neighbours_at_first(int level) const

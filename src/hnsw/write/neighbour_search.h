@@ -83,7 +83,8 @@ public:
 	/* The record at `level` from which to search it, coming from `entry`; or kNoNode. */
 	uint32 descend(uint32 entry, int level) { return hnsw::descend(graph_, query(), search_, entry, level); }
 
-	/* Searches the level of `entry` from there; the live nodes met, nearest first. */
+	/* Searches the level of `entry` from there; the live nodes met, nearest first. Of twins, all searches return
+	 * only the head (twins.h). */
 	uint32 search_level(uint32 entry, FoundNode **found);
 
 	/* The same for level 0, coming from the entry point. */
@@ -189,6 +190,7 @@ private:
 		return {distance, id, header.row_count, {copy, header.norm}, bytes};
 	}
 	template <class F> bool visit_on_pages(uint32 id, F f);
+	void add_distinct(ArenaVector<FoundNode> &nodes, const FoundNode &node);
 	uint32 load_nearest(ArenaVector<MetNode> &met, FoundNode **found);
 	template <class Graph> uint32 search_from(Graph &graph, const uint32 *entries, uint32 count, FoundNode **found);
 	template <class Graph, class F> void collect_nodes(Graph &graph, const uint32 *entries, uint32 count, F f);
@@ -276,8 +278,12 @@ uint32 NeighbourSearch::search_from(Graph &graph, const uint32 *entries, uint32 
 		nodes.push_back(copy_node(id, header, distance, value));
 	});
 	std::sort(nodes.begin(), nodes.end(), nearer);
-	*found = nodes.begin();
-	return Min(nodes.size(), ef);
+	ArenaVector<FoundNode> distinct;
+	distinct.init(memory(), ef);
+	for (uint32 i = 0; i < nodes.size() && distinct.size() < ef; i++)
+		add_distinct(distinct, nodes[i]);
+	*found = distinct.begin();
+	return distinct.size();
 }
 
 } /* namespace vecext::hnsw */

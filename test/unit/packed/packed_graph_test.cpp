@@ -124,6 +124,10 @@ TEST_P(PackedMetric, ALeanGraphHasItsCallerMeasureFewNodes)
 		EXPECT_TRUE(own.asked.insert(node).second);
 		return own.mirror.exact(own.vector, node);
 	};
+	const auto peek = [](void *state, uint32_t node) {
+		auto &own = *static_cast<Caller *>(state);
+		return own.mirror.exact(own.vector, node);
+	};
 	size_t hits = 0, asked = 0;
 	for (int i = 0; i < 30; i++) {
 		caller.vector = caller.mirror.draw();
@@ -132,7 +136,7 @@ TEST_P(PackedMetric, ALeanGraphHasItsCallerMeasureFewNodes)
 		Query query{};
 		Walk walk;
 		ASSERT_TRUE(caller.mirror.prepare(memory.arena(), caller.vector, &query));
-		ASSERT_TRUE(walk.begin(memory.arena(), caller.mirror.graph, &query, {distance, &caller}));
+		ASSERT_TRUE(walk.begin(memory.arena(), caller.mirror.graph, &query, {distance, peek, &caller}));
 		ASSERT_EQ(settle_fully(walk, caller.mirror.graph, kUsualRule), WalkEnd::kSettled);
 		const std::vector<uint32_t> order = caller.mirror.order(caller.vector);
 		hits += std::count_if(order.begin(), order.begin() + 10, [&](uint32_t n) { return caller.asked.count(n); });
