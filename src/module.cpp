@@ -26,6 +26,7 @@ extern "C" {
 #include "hnsw/gpu_helper.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pgvector_settings.h"
+#include "hnsw/recall/schedule.h"
 #include "inverted/access_method.h"
 #include "inverted/pages/options.h"
 #include "pages/index_references.h"
@@ -172,6 +173,7 @@ void _PG_init(void)
 	vecext::pg::define_settings();
 	vecext::search::define_filtered_scan();
 	vecext::hnsw::define_copies();
+	vecext::hnsw::define_measuring();
 	vecext::hnsw::define_gpu_setting();
 	vecext::pages::define_pinned_memory();
 	vecext::pages::define_merge_room();

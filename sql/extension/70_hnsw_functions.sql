@@ -59,7 +59,8 @@ CREATE FUNCTION hnsw_stats(
 	OUT value_pages_buffered bigint,
 	OUT value_pages_cached bigint,
 	OUT pending_pages_buffered bigint,
-	OUT pending_pages_cached bigint)
+	OUT pending_pages_cached bigint,
+	OUT expected_recall double precision)
 	RETURNS record
 	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
 COMMENT ON FUNCTION hnsw_stats(regclass) IS
@@ -82,16 +83,6 @@ CREATE FUNCTION hnsw_prewarm(index regclass) RETURNS bigint
 	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
 COMMENT ON FUNCTION hnsw_prewarm(regclass) IS
 	'read an hnsw index into shared buffers; returns its number of blocks';
-
-CREATE FUNCTION hnsw_recall(
-	index regclass,
-	sample integer DEFAULT 100,
-	k integer DEFAULT 10,
-	ef_search integer DEFAULT NULL)
-	RETURNS double precision
-	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE;
-COMMENT ON FUNCTION hnsw_recall(regclass, integer, integer, integer) IS
-	'recall of an hnsw index against exact search, with sampled rows as queries';
 
 CREATE FUNCTION hnsw_pending_rows(index regclass) RETURNS bigint
 	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;

@@ -39,6 +39,7 @@ extern "C" {
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/value_pages.h"
+#include "hnsw/recall/schedule.h"
 #include "hnsw/write/insert_loaded.h"
 #include "pg/core_threads.h"
 #include "pg/error.h"
@@ -693,6 +694,7 @@ IndexBuildResult *hnsw_build(Relation heap, Relation index, IndexInfo *index_inf
 		insert_loaded(index, *build->loaded, build->step, build->linked);
 	}
 	close_files(build);
+	measure_after_build(index);
 	const double index_rows = build->rows;
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);

@@ -23,6 +23,7 @@ namespace {
 struct HnswScan {
 	candidates::OrderedScan rows;
 	IndexSearch *search = nullptr;
+	RecallProbe probe;
 };
 
 HnswScan *state_of(IndexScanDesc scan)
@@ -33,9 +34,11 @@ HnswScan *state_of(IndexScanDesc scan)
 void begin_search(IndexScanDesc scan, HnswScan *state)
 {
 	MemoryContext caller = MemoryContextSwitchTo(query_context(state->search));
-	begin_query(state->search,
-				{.value = state->rows.begin(scan), .by_examples = scan->orderByData->sk_strategy == kExamplesStrategy});
-	const ScanRequest request = {scan_wants(scan->indexRelation), state->rows.k};
+	begin_query(state->search, {.value = state->rows.begin(scan),
+								.by_examples = scan->orderByData->sk_strategy == kExamplesStrategy,
+								.probe = state->probe});
+	ScanRequest request = {aim_search(state->search, state->rows.k, false), state->rows.k};
+	request.ef = Max(request.ef, request.k);
 	const bool is_relaxed = request.iteration == IterativeScan::kRelaxed;
 	state->rows.read_from(open_graph_scan(state->search, request),
 						  is_relaxed ? candidates::LateRows::kKeep : candidates::LateRows::kDrop);
@@ -54,8 +57,9 @@ IndexScanDesc hnsw_begin_scan(Relation index, int nkeys, int norderbys)
 	return scan;
 }
 
-void expect_rows(IndexScanDesc scan, uint32 rows)
+void expect_rows(IndexScanDesc scan, uint32 rows, const RecallProbe &probe)
 {
+	state_of(scan)->probe = probe;
 	state_of(scan)->rows.k = rows;
 }
 

@@ -43,6 +43,7 @@ extern "C" {
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/pages/value_pages.h"
+#include "hnsw/recall/schedule.h"
 #include "hnsw/unindexed_marks.h"
 #include "pages/buffer_reuse.h"
 #include "pg/injection.h"
@@ -406,6 +407,7 @@ void move_entry_point(Vacuum &vacuum)
 		}
 		state.node_count = vacuum.live_nodes;
 		state.deleted_count = vacuum.deleted_nodes;
+		meta.recall.removed_nodes += vacuum.deleted_nodes;
 	});
 }
 
@@ -562,8 +564,10 @@ IndexBulkDeleteResult *hnsw_bulk_delete(IndexVacuumInfo *info, IndexBulkDeleteRe
 
 IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDeleteResult *stats)
 {
-	if (info->analyze_only)
+	if (info->analyze_only) {
+		measure_after_vacuum(info->index);
 		return stats;
+	}
 	Relation index = info->index;
 	if (stats != nullptr) /* rows were removed */
 		clear_stale_marks(index, info->strategy);
@@ -582,6 +586,7 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 	end_phases();
 	stats->num_pages = RelationGetNumberOfBlocks(index);
 	IndexFreeSpaceMapVacuum(index);
+	measure_after_vacuum(index);
 	return stats;
 }
 

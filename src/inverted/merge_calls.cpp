@@ -7,7 +7,6 @@ extern "C" {
 #include "access/relation.h"
 #include "pgstat.h"
 #include "storage/ipc.h"
-#include "storage/pmsignal.h"
 }
 
 #include "inverted/pages/options.h"
@@ -22,24 +21,9 @@ namespace vecext::inverted {
 
 namespace {
 
-/* LockHasWaitersRelation() cannot tell this for a lock that was taken by the fast path. */
-bool somebody_waits_for(Relation index)
-{
-	LOCKTAG tag;
-	SET_LOCKTAG_RELATION(tag, MyDatabaseId, RelationGetRelid(index));
-	LockData *all = GetLockStatusData();
-	bool waits = false;
-	for (const LockInstanceData &lock : std::span(all->locks, all->nelements))
-		waits = waits || (DoLockModesConflict(lock.waitLockMode, RowExclusiveLock) &&
-						  memcmp(&lock.locktag, &tag, sizeof tag) == 0);
-	pfree(all->locks);
-	pfree(all);
-	return waits;
-}
-
 /* A compaction cannot be split into short transactions. So the worker gives it up for a DROP,
  * TRUNCATE or REINDEX, behind which all users of the table would wait. */
-void give_way(Relation index)
+void give_way(Relation /*index*/)
 {
 	constexpr int kMillisecondsBetweenLooks = 200;
 	static TimestampTz last_look;
@@ -47,9 +31,7 @@ void give_way(Relation index)
 	if (!TimestampDifferenceExceeds(last_look, now, kMillisecondsBetweenLooks))
 		return;
 	last_look = now;
-	if (!PostmasterIsAlive())
-		proc_exit(1);
-	if (pages::database_is_claimed() || somebody_waits_for(index))
+	if (pages::should_give_way())
 		proc_exit(0);
 }
 

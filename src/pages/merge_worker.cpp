@@ -3,6 +3,7 @@
  */
 #include "pages/merge_worker.h"
 
+#include <algorithm>
 #include <span>
 
 #include "vecext/platform.h"
@@ -176,6 +177,26 @@ bool database_is_claimed()
 		return true;
 	LockRelease(&tag, RowExclusiveLock, false);
 	return false;
+}
+
+/* LockHasWaiters() cannot serve, because it fails for a lock on the fast path. */
+bool should_give_way()
+{
+	LockData *data = GetLockStatusData();
+	const std::span<LockInstanceData> locks(data->locks, data->nelements);
+	const auto others = std::ranges::partition(locks, [](const LockInstanceData &lock) {
+		const auto type = lock.locktag.locktag_type;
+		return lock.pid == MyProcPid && (type == LOCKTAG_RELATION || type == LOCKTAG_VIRTUALTRANSACTION);
+	});
+	const bool is_waited_for = std::ranges::any_of(others, [&](const LockInstanceData &other) {
+		const LOCKMASK conflicts = GetLockTagsMethodTable(&other.locktag)->conflictTab[other.waitLockMode];
+		return std::any_of(locks.begin(), others.begin(), [&](const LockInstanceData &own) {
+			return (own.holdMask & conflicts) != 0 && memcmp(&own.locktag, &other.locktag, sizeof(LOCKTAG)) == 0;
+		});
+	});
+	pfree(data->locks);
+	pfree(data);
+	return is_waited_for || database_is_claimed() || !PostmasterIsAlive();
 }
 
 bool is_ours_alone(Relation index)

@@ -30,6 +30,10 @@ void register_merges(const IndexMethod &method);
  * copy it. PostgreSQL asks only autovacuum to, and gives up after five seconds. */
 bool database_is_claimed();
 
+/* Whether a worker should drop a long job: the server has died, the database is claimed, or somebody waits for a
+ * relation that the worker has locked, or for its transaction. It reads the whole lock table. */
+bool should_give_way();
+
 /* Whether no worker could open the index: it is a temporary one, or this transaction has
  * locked it, as it does when it makes the index or empties the table. */
 bool is_ours_alone(Relation index);

@@ -1,11 +1,5 @@
 /*
  * recall.cpp: see recall.h.
- *
- * A random sample of the table's rows serves as queries. One scan of the table
- * computes, by the operator itself, the k smallest distances to each query; then
- * the index is scanned for each, and a row that it returns counts as found when
- * its distance is no larger than the k-th smallest. Rows at equal distance are
- * thus as good as each other.
  */
 #include <algorithm>
 #include <cmath>
@@ -15,14 +9,11 @@
 extern "C" {
 #include "access/genam.h"
 #include "access/relscan.h"
-#include "access/stratnum.h"
 #include "access/tableam.h"
 #include "catalog/index.h"
 #include "common/pg_prng.h"
 #include "executor/executor.h"
-#include "nodes/execnodes.h"
 #include "utils/datum.h"
-#include "utils/float.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
@@ -34,219 +25,228 @@ namespace vecext::pages {
 namespace {
 
 constexpr int kRecallStrategy = 1; /* the distance, in both access methods */
-constexpr int kMaxSample = 10000;
-constexpr int kMaxK = 10000;
-/* The sample is the same in every call, so that settings can be compared. */
-constexpr uint64 kSampleSeed = 1;
 
-struct Query {
-	Datum value;
-	double *nearest; /* max-heap of the smallest distances, at most k */
-	int count;
-};
-
-struct RecallRun {
-	Relation heap, index;
-	const RecallHooks *hooks;
-	IndexInfo *index_info;
-	Snapshot snapshot;
-	Query *queries;
-	int sample, k;
-	int query_count;
-	uint64 rows_seen;
-	pg_prng_state random;
-	FmgrInfo distance;
-	Oid distance_function;
-	int16 type_length;
-	bool type_by_value;
-	MemoryContext query_context; /* queries, for the whole run */
-	MemoryContext row_context;   /* reset for each row */
-};
-
-void open_distance(RecallRun *run)
+bool is_left_out(const RecallQuery &query, ItemPointerData tid)
 {
-	const Oid family = run->index->rd_opfamily[0], type = run->index->rd_opcintype[0];
-	const Oid op = get_opfamily_member(family, type, type, kRecallStrategy);
-	if (!OidIsValid(op))
-		elog(ERROR, "operator family %u has no distance operator", family);
-	run->distance_function = get_opcode(op);
-	fmgr_info(run->distance_function, &run->distance);
-	const Form_pg_attribute column = TupleDescAttr(RelationGetDescr(run->index), 0);
-	run->type_length = column->attlen;
-	run->type_by_value = column->attbyval;
+	return std::ranges::any_of(query.left_out, [&](ItemPointerData other) { return ItemPointerEquals(&other, &tid); });
 }
 
-double distance_between(RecallRun *run, Datum a, Datum b)
+Datum convert_through_text(Datum value, Oid from, Oid to)
 {
-	return DatumGetFloat8(FunctionCall2Coll(&run->distance, run->index->rd_indcollation[0], a, b));
-}
-
-/* ---- scans of the table ---- */
-
-using RowFunction = void (*)(RecallRun *run, Datum value);
-
-struct RowVisit {
-	RecallRun *run;
-	RowFunction function;
-};
-
-void row_callback(Relation, ItemPointer, Datum *values, bool *isnull, bool, void *state)
-{
-	auto *visit = static_cast<RowVisit *>(state);
-	if (isnull[0])
-		return;
-	RecallRun *run = visit->run;
-	MemoryContext old = MemoryContextSwitchTo(run->row_context);
-	const Datum value = PointerGetDatum(PG_DETOAST_DATUM(values[0]));
-	if (run->hooks->is_indexed == nullptr || run->hooks->is_indexed(run->hooks->context, value))
-		visit->function(run, value);
-	MemoryContextSwitchTo(old);
-	MemoryContextReset(run->row_context);
-}
-
-/* Calls `function` for each row that belongs into the index. */
-void visit_rows(RecallRun *run, RowFunction function)
-{
-	RowVisit visit = {run, function};
-	IndexInfo *index_info = BuildIndexInfo(run->index);
-	index_info->ii_Concurrent = true; /* the scan is by an MVCC snapshot */
-	TableScanDesc scan = table_beginscan_strat(run->heap, run->snapshot, 0, nullptr, true, true);
-	table_index_build_scan(run->heap, run->index, index_info, true, false, row_callback, &visit, scan);
-}
-
-/* Vitter's algorithm R. */
-void sample_row(RecallRun *run, Datum value)
-{
-	const uint64 seen = run->rows_seen++;
-	uint64 place = seen;
-	if (seen >= static_cast<uint64>(run->sample))
-		place = pg_prng_uint64_range(&run->random, 0, seen);
-	if (place >= static_cast<uint64>(run->sample))
-		return;
-	Query *query = &run->queries[place];
-	if (place < static_cast<uint64>(run->query_count))
-		pfree(DatumGetPointer(query->value));
-	else
-		run->query_count++;
-	MemoryContext old = MemoryContextSwitchTo(run->query_context);
-	query->value = datumCopy(value, run->type_by_value, run->type_length);
-	MemoryContextSwitchTo(old);
-}
-
-void offer_distance(Query *query, int k, double distance)
-{
-	double *end = query->nearest + query->count;
-	if (std::isnan(distance))
-		return;
-	if (query->count < k) {
-		*end = distance;
-		query->count++;
-		std::push_heap(query->nearest, end + 1);
-	} else if (distance < query->nearest[0]) {
-		std::pop_heap(query->nearest, end);
-		end[-1] = distance;
-		std::push_heap(query->nearest, end);
-	}
-}
-
-void compare_row(RecallRun *run, Datum value)
-{
-	for (int i = 0; i < run->query_count; i++)
-		offer_distance(&run->queries[i], run->k, distance_between(run, value, run->queries[i].value));
-}
-
-/* ---- scans of the index ---- */
-
-struct FetchedValue {
-	RecallRun *run;
-	EState *estate;
-	TupleTableSlot *slot;
-};
-
-double fetched_distance(FetchedValue &fetched, const Query &query)
-{
-	RecallRun *run = fetched.run;
-	Datum values[INDEX_MAX_KEYS];
-	bool isnull[INDEX_MAX_KEYS];
-	GetPerTupleExprContext(fetched.estate)->ecxt_scantuple = fetched.slot;
-	MemoryContext old = MemoryContextSwitchTo(GetPerTupleMemoryContext(fetched.estate));
-	FormIndexDatum(run->index_info, fetched.slot, fetched.estate, values, isnull);
-	const double distance = isnull[0] ? get_float8_nan() : distance_between(run, values[0], query.value);
-	MemoryContextSwitchTo(old);
-	ResetPerTupleExprContext(fetched.estate);
-	return distance;
-}
-
-/* How many of the first k rows of an index scan are among the nearest. */
-int found_by_index(FetchedValue &fetched, const Query &query)
-{
-	RecallRun *run = fetched.run;
-	ScanKeyData key;
-	ScanKeyEntryInitialize(&key, SK_ORDER_BY, 1, kRecallStrategy, run->index->rd_opcintype[0],
-						   run->index->rd_indcollation[0], run->distance_function, query.value);
-	IndexScanDesc scan = pg::begin_index_scan(run->heap, run->index, run->snapshot, 0, 1);
-	run->hooks->expect_rows(scan, run->k);
-	index_rescan(scan, nullptr, 0, &key, 1);
-	int found = 0;
-	for (int i = 0; i < run->k && index_getnext_slot(scan, ForwardScanDirection, fetched.slot); i++) {
-		CHECK_FOR_INTERRUPTS();
-		found += fetched_distance(fetched, query) <= query.nearest[0];
-	}
-	index_endscan(scan);
-	return std::min(found, query.count);
-}
-
-double average_recall(RecallRun *run)
-{
-	FetchedValue fetched = {run, CreateExecutorState(), table_slot_create(run->heap, nullptr)};
-	int64 found = 0, wanted = 0;
-	for (int i = 0; i < run->query_count; i++) {
-		found += found_by_index(fetched, run->queries[i]);
-		wanted += run->queries[i].count;
-	}
-	ExecDropSingleTupleTableSlot(fetched.slot);
-	FreeExecutorState(fetched.estate);
-	return wanted > 0 ? static_cast<double>(found) / static_cast<double>(wanted) : get_float8_nan();
-}
-
-void check_range(const char *name, int value, int largest)
-{
-	if (value < 1 || value > largest)
-		ereport(ERROR,
-				(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("%s must be between 1 and %d", name, largest)));
+	Oid output = InvalidOid, input = InvalidOid, parameter = InvalidOid;
+	bool is_varlena = false;
+	getTypeOutputInfo(from, &output, &is_varlena);
+	getTypeInputInfo(to, &input, &parameter);
+	return OidInputFunctionCall(input, OidOutputFunctionCall(output, value), parameter, -1);
 }
 
 } /* namespace */
 
-void check_recall_arguments(int sample, int k)
+RecallRun::RecallRun(const InspectedIndex &inspected)
+	: heap_(inspected.heap), index_(inspected.index), context_(CurrentMemoryContext),
+	  row_context_(AllocSetContextCreate(context_, "recall rows", ALLOCSET_DEFAULT_SIZES)),
+	  index_info_(BuildIndexInfo(index_)), snapshot_(RegisterSnapshot(GetLatestSnapshot())),
+	  estate_(CreateExecutorState()), slot_(table_slot_create(heap_, nullptr))
 {
-	check_range("sample", sample, kMaxSample);
-	check_range("k", k, kMaxK);
+	const Oid family = index_->rd_opfamily[0], type = index_->rd_opcintype[0];
+	const Oid op = get_opfamily_member(family, type, type, kRecallStrategy);
+	if (!OidIsValid(op))
+		elog(ERROR, "operator family %u has no distance operator", family);
+	fmgr_info(get_opcode(op), &distance_);
 }
 
-double measure_recall(const InspectedIndex &inspected, int sample, int k, const RecallHooks &hooks)
+void RecallRun::end()
 {
-	auto *run = new (palloc(sizeof(RecallRun))) RecallRun{};
-	run->heap = inspected.heap;
-	run->index = inspected.index;
-	run->hooks = &hooks;
-	run->index_info = BuildIndexInfo(run->index);
-	run->snapshot = RegisterSnapshot(GetLatestSnapshot());
-	run->sample = sample;
-	run->k = k;
-	run->query_context = CurrentMemoryContext;
-	run->row_context = AllocSetContextCreate(CurrentMemoryContext, "recall row", ALLOCSET_DEFAULT_SIZES);
-	pg_prng_seed(&run->random, kSampleSeed);
-	run->queries = static_cast<Query *>(palloc0(sizeof(Query) * sample));
-	open_distance(run);
+	ExecDropSingleTupleTableSlot(slot_);
+	FreeExecutorState(estate_);
+	UnregisterSnapshot(snapshot_);
+}
 
-	visit_rows(run, sample_row);
-	for (int i = 0; i < run->query_count; i++)
-		run->queries[i].nearest = static_cast<double *>(palloc(sizeof(double) * k));
-	visit_rows(run, compare_row);
-	const double recall = average_recall(run);
-	UnregisterSnapshot(run->snapshot);
-	return recall;
+double RecallRun::distance_between(Datum a, Datum b)
+{
+	return DatumGetFloat8(FunctionCall2Coll(&distance_, index_->rd_indcollation[0], a, b));
+}
+
+/* Calls visit(value, tid) in row_context_ for each row that the index was given. The value may be toasted. */
+template <class Visit> void RecallRun::scan_table(Visit visit)
+{
+	auto visit_row = [&](ItemPointer tid, Datum value, bool is_null) {
+		MemoryContext caller = MemoryContextSwitchTo(row_context_);
+		poll();
+		if (!is_null)
+			visit(value, *tid);
+		MemoryContextSwitchTo(caller);
+	};
+	const auto callback = [](Relation, ItemPointer tid, Datum *values, bool *nulls, bool, void *state) {
+		(*static_cast<decltype(visit_row) *>(state))(tid, values[0], nulls[0]);
+	};
+	IndexInfo *index_info = BuildIndexInfo(index_);
+	index_info->ii_Concurrent = true; /* the scan is by an MVCC snapshot */
+	TableScanDesc scan = table_beginscan_strat(heap_, snapshot_, 0, nullptr, true, false);
+	table_index_build_scan(heap_, index_, index_info, true, false, callback, &visit_row, scan);
+}
+
+/* ---- queries ---- */
+
+/* Vitter's algorithm R. `source` calls its argument as scan_table() does. */
+template <class Source> void RecallRun::sample(uint32 count, uint32 k, Source source)
+{
+	auto *drawn = static_cast<RecallQuery *>(palloc0(sizeof(RecallQuery) * count));
+	uint64 seen = 0;
+	pg_prng_state random;
+	pg_prng_seed(&random, 1);
+	const auto keep = [&](uint64 place, Datum value, ItemPointerData tid) {
+		if (seen < count)
+			drawn[seen] = drawn[place];
+		else
+			pfree(DatumGetPointer(drawn[place].value));
+		MemoryContext caller = MemoryContextSwitchTo(context_);
+		drawn[place] = {datumCopy(value, false, -1), tid, k, {}, {}};
+		MemoryContextSwitchTo(caller);
+	};
+	source([&](Datum value, ItemPointerData tid) {
+		const uint64 place = pg_prng_uint64_range(&random, 0, seen);
+		if (place >= count) {
+			seen++;
+		} else if (value = PointerGetDatum(PG_DETOAST_DATUM(value)); is_indexed(value)) {
+			keep(place, value, tid);
+			seen++;
+		}
+		MemoryContextReset(row_context_);
+	});
+	queries_ = {drawn, std::min<size_t>(seen, count)};
+}
+
+void RecallRun::sample_rows(uint32 count, uint32 k)
+{
+	sample(count, k, [this](auto visit) { scan_table(visit); });
+}
+
+void RecallRun::sample_array(ArrayType *array, uint32 count, uint32 k)
+{
+	const Oid from = ARR_ELEMTYPE(array), to = index_->rd_opcintype[0];
+	sample(count, k, [&](auto visit) {
+		ArrayIterator elements = array_create_iterator(array, 0, nullptr);
+		MemoryContext caller = MemoryContextSwitchTo(row_context_);
+		for (NullableDatum element = {}; array_iterate(elements, &element.value, &element.isnull); poll())
+			if (!element.isnull)
+				visit(from == to ? element.value : convert_through_text(element.value, from, to), ItemPointerData{});
+		MemoryContextSwitchTo(caller);
+	});
+}
+
+/* ---- the true nearest rows ---- */
+
+double RecallRun::offer(uint32 number, const Row &row)
+{
+	RecallQuery &query = queries_[number];
+	std::span<double> &heap = query.nearest;
+	const double distance = distance_between(row.value, query.value);
+	const bool is_full = heap.size() == query.k;
+	if ((is_full ? distance < heap[0] : !std::isnan(distance)) && !is_left_out(query, row.tid)) {
+		if (is_full)
+			std::ranges::pop_heap(heap);
+		else
+			heap = {heap.data(), heap.size() + 1};
+		heap.back() = distance;
+		std::ranges::push_heap(heap);
+	}
+	return heap.size() == query.k ? heap[0] : HUGE_VAL;
+}
+
+void RecallRun::compare(std::span<const Row> rows)
+{
+	for (uint32 query = 0; query < queries_.size(); query++, poll())
+		for (const Row &row : rows)
+			offer(query, row);
+}
+
+void RecallRun::find_nearest()
+{
+	constexpr Size kBytesAtOnce = 1 << 20;
+	if (queries_.empty())
+		return;
+	for (RecallQuery &query : queries_)
+		query.nearest = {static_cast<double *>(palloc(sizeof(double) * query.k)), 0};
+	Row rows[kRowsAtOnce];
+	size_t count = 0, bytes = 0;
+	const auto compare_rows = [&] {
+		MemoryContext caller = MemoryContextSwitchTo(row_context_);
+		compare({rows, count});
+		MemoryContextSwitchTo(caller);
+		MemoryContextReset(row_context_);
+		count = bytes = 0;
+	};
+	scan_table([&](Datum value, ItemPointerData tid) {
+		const varlena *copy = PG_DETOAST_DATUM_COPY(value);
+		if (is_indexed(PointerGetDatum(copy)))
+			rows[count++] = {PointerGetDatum(copy), tid};
+		bytes += VARSIZE(copy);
+		if (count == kRowsAtOnce || bytes >= kBytesAtOnce)
+			compare_rows();
+	});
+	compare_rows();
+	for (const RecallQuery &query : queries_)
+		std::ranges::sort(query.nearest);
+}
+
+/* ---- scans of the index ---- */
+
+double RecallRun::distance_of_fetched(Datum query)
+{
+	Datum values[INDEX_MAX_KEYS];
+	bool isnull[INDEX_MAX_KEYS];
+	GetPerTupleExprContext(estate_)->ecxt_scantuple = slot_;
+	MemoryContext caller = MemoryContextSwitchTo(GetPerTupleMemoryContext(estate_));
+	FormIndexDatum(index_info_, slot_, estate_, values, isnull);
+	const double distance = isnull[0] ? NAN : distance_between(values[0], query);
+	MemoryContextSwitchTo(caller);
+	ResetPerTupleExprContext(estate_);
+	return distance;
+}
+
+RecallHits RecallRun::search(uint32 number, uint32 k)
+{
+	const RecallQuery &query = queries_[number];
+	RecallHits hits = {0, std::min<uint32>(k, query.nearest.size()), query.nearest.empty()};
+	ScanKeyData key;
+	ScanKeyEntryInitializeWithInfo(&key, SK_ORDER_BY, 1, kRecallStrategy, index_->rd_opcintype[0],
+								   index_->rd_indcollation[0], &distance_, query.value);
+	IndexScanDesc scan = pg::begin_index_scan(heap_, index_, snapshot_, 0, 1);
+	prepare_scan(scan, number, k);
+	index_rescan(scan, nullptr, 0, &key, 1);
+	for (uint32 read = 0; read < hits.wanted && index_getnext_tid(scan, ForwardScanDirection) != nullptr; poll()) {
+		if (is_left_out(query, scan->xs_heaptid) || !index_fetch_heap(scan, slot_))
+			continue;
+		const double distance = distance_of_fetched(query.value);
+		hits.found += distance <= query.nearest[hits.wanted - 1];
+		if (read++ == 0)
+			hits.has_nearest = distance <= query.nearest[0];
+	}
+	index_endscan(scan);
+	return hits;
+}
+
+double RecallRun::mean_recall()
+{
+	double found = 0, wanted = 0;
+	for (uint32 query = 0; query < queries_.size(); query++) {
+		const RecallHits hits = search(query, queries_[query].k);
+		found += hits.found;
+		wanted += hits.wanted;
+	}
+	if (wanted > 0)
+		return found / wanted;
+	/* The only row of a table has no neighbour to miss. */
+	return queries_.empty() || queries_[0].left_out.empty() ? NAN : 1;
+}
+
+void check_recall_argument(const char *name, int value)
+{
+	constexpr int kLargest = 10000;
+	if (value < 1 || value > kLargest)
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_PARAMETER_VALUE), errmsg("%s must be between 1 and %d", name, kLargest)));
 }
 
 void set_for_call(const char *name, const char *value)

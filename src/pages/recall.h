@@ -1,25 +1,93 @@
 /*
- * recall.h: measures which share of the true nearest rows a scan of an index finds.
+ * recall.h: measures which share of the true nearest rows the scans of an index find.
+ *
+ * One scan of the table computes the smallest distances to each query, by the operator itself. A row that the index
+ * returns counts as found if its distance is no larger than the k-th smallest. So rows at equal distances are equally
+ * good. All memory lies in the context of the constructor, and an error may jump over a run.
  */
 #pragma once
 
+#include <span>
+
 #include "pages/inspect.h"
+
+extern "C" {
+#include "nodes/execnodes.h"
+#include "utils/array.h"
+}
 
 namespace vecext::pages {
 
-struct RecallHooks {
-	/* Whether the index has a row with this detoasted value. Null: it has all. */
-	bool (*is_indexed)(const void *context, Datum value);
-	const void *context;
-	/* Tells a new scan how many rows will be read. */
-	void (*expect_rows)(IndexScanDesc scan, uint32 rows);
+struct RecallQuery {
+	Datum value;         /* detoasted */
+	ItemPointerData row; /* that has the value; invalid for a user's query */
+	uint32 k;
+	std::span<const ItemPointerData> left_out; /* rows that are treated as absent */
+	std::span<double> nearest;                 /* up to k distances; ascending after find_nearest() */
 };
 
-/* Raises 22023 unless both are from 1 to 10,000. */
-void check_recall_arguments(int sample, int k);
+struct RecallHits {
+	uint32 found, wanted;
+	bool has_nearest; /* in the first place */
+};
 
-/* `sample` rows of the table serve as queries. NaN if the table has none. */
-double measure_recall(const InspectedIndex &inspected, int sample, int k, const RecallHooks &hooks);
+class RecallRun {
+public:
+	/* Takes a snapshot until end(). */
+	explicit RecallRun(const InspectedIndex &inspected);
+	void end();
+
+	/* Draws up to `count` queries, in random order. The same data gives the same sample. */
+	void sample_rows(uint32 count, uint32 k);
+	/* The same from an array. NULLs are skipped, and elements of another type are converted through their text. */
+	void sample_array(ArrayType *array, uint32 count, uint32 k);
+	std::span<RecallQuery> queries() const { return queries_; }
+
+	void find_nearest();
+	/* After that. `k` is at most the query's. */
+	RecallHits search(uint32 query, uint32 k);
+	/* NaN if there is nothing to find. */
+	double mean_recall();
+
+protected:
+	struct Row {
+		Datum value; /* detoasted */
+		ItemPointerData tid;
+	};
+	static constexpr uint32 kRowsAtOnce = 128;
+
+	~RecallRun() = default;
+
+	/* Tells a new scan that k rows will be read. */
+	virtual void prepare_scan(IndexScanDesc scan, uint32 query, uint32 k) = 0;
+	/* Whether the index would have a row with this value. */
+	virtual bool is_indexed(Datum /*value*/) { return true; }
+	/* Calls offer() for each pair that may matter. The current context is reset afterwards. */
+	virtual void compare(std::span<const Row> rows);
+	virtual void poll() { CHECK_FOR_INTERRUPTS(); }
+
+	/* Returns the distance that the query's later rows must beat. */
+	double offer(uint32 query, const Row &row);
+
+	Relation heap_, index_;
+
+private:
+	template <class Visit> void scan_table(Visit visit);
+	template <class Source> void sample(uint32 count, uint32 k, Source source);
+	double distance_between(Datum a, Datum b);
+	double distance_of_fetched(Datum query);
+
+	MemoryContext context_, row_context_;
+	IndexInfo *index_info_;
+	Snapshot snapshot_;
+	EState *estate_;
+	TupleTableSlot *slot_;
+	FmgrInfo distance_ = {};
+	std::span<RecallQuery> queries_;
+};
+
+/* Raises 22023 unless the value is from 1 to 10,000. */
+void check_recall_argument(const char *name, int value);
 
 /* Changes a setting until close_inspected(). */
 void set_for_call(const char *name, const char *value);

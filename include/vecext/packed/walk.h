@@ -50,8 +50,10 @@ struct NodeMeasure {
 
 class Walk {
 public:
-	/* Descends to level 0. `query` must outlive the walk. False means what kBroken does. */
-	[[nodiscard]] bool begin(Arena arena, const Graph &graph, const Query *query, NodeMeasure measure = {});
+	/* Descends to level 0. False means what kBroken does. The nodes in `hidden` seem to be free. They and `query` must
+	 * outlive the walk. */
+	[[nodiscard]] bool begin(Arena arena, const Graph &graph, const Query *query, NodeMeasure measure = {},
+							 std::span<const uint32_t> hidden = {});
 
 	/* Walks until the rule holds. Its rank must be no less than in the call before. */
 	[[nodiscard]] WalkEnd settle(const Graph &graph, const EndRule &rule);
@@ -92,6 +94,7 @@ private:
 	const Query *query_ = nullptr;
 	const WalkKernels *kernels_ = nullptr;
 	NodeMeasure measure_{};
+	std::span<const uint32_t> hidden_;
 	EndRule rule_{};
 	Candidates candidates_;
 	ArenaVector<Deferred> deferred_;

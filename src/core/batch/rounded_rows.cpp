@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
+#include <cstring>
 
 namespace vecext::batch {
 
@@ -79,6 +80,27 @@ void RoundedRows::set(uint32_t row, const float *values) const
 	/* Rounding adds its error to each distance. Left in, it would favour the rows with small units. */
 	const float bias = own.unit * own.unit * static_cast<float>(sums.squares) - rounding_error(row);
 	own = {own.unit, {bias, bias}, sums.elements * kPanelOffset, 1};
+}
+
+void fill_panel(const RoundedRows &rows, std::span<const uint32_t> members, uint8_t *panel)
+{
+	auto &head = *reinterpret_cast<PanelHead *>(panel);
+	const int8_t *elements[kPanelRows];
+	for (size_t place = 0; place < kPanelRows; place++) {
+		const uint32_t row = members[std::min(place, members.size() - 1)];
+		elements[place] = rows[row];
+		head.row[place] = place < members.size() ? row : kNoRow;
+		head.unit[place] = rows.tail(row).unit;
+		for (const Measure by : {kEuclidean, kGraphMetric})
+			head.bias[by][place] = rows.tail(row).bias[by];
+	}
+	auto *quads = reinterpret_cast<uint32_t *>(&head + 1);
+	for (size_t d = 0, dims = rows.dims(); d < dims; d += 4)
+		for (const int8_t *row : elements) {
+			uint32_t quad = 0;
+			memcpy(&quad, row + d, sizeof quad);
+			*quads++ = (quad & 0x7f7f7f7fU) ^ 0x01010101U * kPanelOffset; /* adds the offset to each byte */
+		}
 }
 
 } /* namespace vecext::batch */

@@ -16,6 +16,8 @@ public:
 
 	/* `dims` is a multiple of 64. */
 	RoundedRows(Workspace &workspace, uint32_t count, uint32_t dims);
+	/* In memory of the caller. */
+	RoundedRows(int8_t *bytes, uint32_t dims) : dims_(dims), row_bytes_(bytes_per_row(dims)), bytes_(bytes) {}
 
 	uint32_t dims() const { return dims_; }
 	size_t row_bytes() const { return row_bytes_; }
@@ -51,5 +53,8 @@ private:
 	size_t row_bytes_;
 	int8_t *bytes_;
 };
+
+/* Makes a panel of 1 to kPanelRows rows. The last row also fills the free places. */
+void fill_panel(const RoundedRows &rows, std::span<const uint32_t> members, uint8_t *panel);
 
 } /* namespace vecext::batch */

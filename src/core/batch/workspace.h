@@ -15,6 +15,8 @@ namespace vecext::batch {
 
 class Workspace {
 public:
+	/* Nothing can be taken from this one. */
+	Workspace() = default;
 	/* `waits_for_disk` says when the kernel's cache has proved too small. Both must outlive all copies. */
 	explicit Workspace(const hnsw::MappedBytes &block, const std::atomic<bool> *waits_for_disk = nullptr)
 		: block_(&block), waits_for_disk_(block.in_file() ? waits_for_disk : nullptr)
@@ -42,8 +44,8 @@ public:
 	}
 
 private:
-	const hnsw::MappedBytes *block_;
-	const std::atomic<bool> *waits_for_disk_;
+	const hnsw::MappedBytes *block_ = nullptr;
+	const std::atomic<bool> *waits_for_disk_ = nullptr;
 	size_t used_ = 0;
 };
 

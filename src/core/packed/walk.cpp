@@ -50,12 +50,14 @@ EndRule end_rule(uint32_t rank, uint32_t ef) noexcept
 	};
 }
 
-bool Walk::begin(Arena arena, const Graph &graph, const Query *query, NodeMeasure measure)
+bool Walk::begin(Arena arena, const Graph &graph, const Query *query, NodeMeasure measure,
+				 std::span<const uint32_t> hidden)
 {
 	constexpr uint32_t kUsualSteps = 96;
 	*this = {};
 	query_ = query;
 	measure_ = measure;
+	hidden_ = hidden;
 	kernels_ = &walk_kernels();
 	candidates_.init(arena, graph, kernels_);
 	deferred_.init(arena, kUsualSteps);
@@ -91,6 +93,8 @@ bool Walk::read(const Graph &graph, uint32_t record, uint32_t next, Reading *rea
 	for (int attempt = 1; !read_record(shared, read_all); attempt++)
 		if (attempt == kTries)
 			return false;
+	if (std::ranges::find(hidden_, reading->head.node) != hidden_.end())
+		reading->head.state = NodeState::kFree;
 	if (!graph.shape.lean)
 		reading->score = query_->score(reading->head, product);
 	else if (reading->head.state != NodeState::kFree)

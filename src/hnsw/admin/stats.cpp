@@ -14,7 +14,9 @@ extern "C" {
 
 #include "hnsw/access_method.h"
 #include "hnsw/admin/drift.h"
+#include "hnsw/admin/recall_curves.h"
 #include "hnsw/pages/pending.h"
+#include "hnsw/recall/aim.h"
 #include "pages/residency.h"
 
 namespace vecext::hnsw {
@@ -128,7 +130,7 @@ public:
 	}
 
 private:
-	static constexpr int kColumns = 43;
+	static constexpr int kColumns = 44;
 	void add(Datum value)
 	{
 		Assert(count_ < kColumns);
@@ -219,6 +221,15 @@ void put_resident_pages(StatsRow *row, const IndexStats &stats)
 	}
 }
 
+void put_expected_recall(StatsRow *row, Relation index, const MetaPage &meta)
+{
+	constexpr uint32 kRows = 10;
+	const CurveKind kind = current_curve_kind(index);
+	const double recall =
+		expected_recall(index, meta, kind, aim_of_search(index, meta, kind, kRows, false).wants, kRows);
+	std::isnan(recall) ? row->null() : row->real(recall);
+}
+
 Datum stats_of(const pages::InspectedIndex &inspected, TupleDesc descriptor)
 {
 	const pages::Residency residency = pages::find_residency(inspected.index);
@@ -233,6 +244,7 @@ Datum stats_of(const pages::InspectedIndex &inspected, TupleDesc descriptor)
 	residency.restore_kernel_cache(0, residency.blocks);
 	row.memory(inspected.index, residency);
 	put_resident_pages(&row, stats);
+	put_expected_recall(&row, inspected.index, meta);
 	return row.tuple(descriptor);
 }
 

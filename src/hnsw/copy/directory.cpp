@@ -13,6 +13,8 @@ extern "C" {
 #include "vecext/platform.h"
 #include "pg/injection.h"
 
+#include "pg/spare_shared_memory.h"
+
 namespace vecext::hnsw {
 
 int copy_memory = kCopyMemoryAuto;
@@ -20,29 +22,6 @@ int copy_memory = kCopyMemoryAuto;
 namespace {
 
 constexpr uint32 kQuietSeconds = 600, kQuietSecondsWithoutKeeper = 60;
-
-/* The lock table may have used up the spare room. ShmemInitStruct() holds nothing when it raises that
- * error, so it can be ignored without a subtransaction. */
-CopyDirectory *find_or_allocate_directory()
-{
-	MemoryContext context = CurrentMemoryContext;
-	const uint32 interrupts_held = InterruptHoldoffCount, cancels_held = QueryCancelHoldoffCount;
-	void *volatile memory = nullptr;
-	PG_TRY();
-	{
-		bool found;
-		memory = ShmemInitStruct("vecext packed copies", sizeof(CopyDirectory), &found);
-	}
-	PG_CATCH();
-	{
-		InterruptHoldoffCount = interrupts_held;
-		QueryCancelHoldoffCount = cancels_held;
-		MemoryContextSwitchTo(context);
-		FlushErrorState();
-	}
-	PG_END_TRY();
-	return static_cast<CopyDirectory *>(memory);
-}
 
 bool is_entry_of(const CopyEntry &entry, const pg::RelationFile &file)
 {
@@ -107,7 +86,8 @@ CopyDirectory *copy_directory()
 	static CopyDirectory *directory;
 	static bool asked;
 	if (!asked)
-		directory = find_or_allocate_directory();
+		directory =
+			static_cast<CopyDirectory *>(pg::spare_shared_memory("vecext packed copies", sizeof(CopyDirectory)));
 	asked = true;
 	return directory;
 }

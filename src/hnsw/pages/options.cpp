@@ -14,7 +14,7 @@ extern "C" {
 #include "nodes/parsenodes.h"
 #include "nodes/plannodes.h"
 #include "tcop/pquery.h"
-#include "utils/guc.h"
+#include "utils/guc_tables.h"
 }
 
 #include "hnsw/pages/opclass.h"
@@ -30,11 +30,16 @@ double hnsw_scan_mem_multiplier = 1;
 int hnsw_rescore = static_cast<int>(Rescore::kAuto);
 double hnsw_oversampling = 1;
 bool hnsw_exact_search = false;
+double hnsw_target_recall = 0;
 bool hnsw_use_copy = true;
 bool hnsw_debug_build_copy = false;
 bool hnsw_debug_build_on_pages = false;
 
 namespace {
+
+enum RaiseEf { kRaiseUnlessSet, kRaiseAlways, kRaiseNever };
+int raise_ef_search = kRaiseUnlessSet;
+const config_generic *ef_search_setting;
 
 int ivfflat_probes = 1;
 int ivfflat_iterative_scan = static_cast<int>(IterativeScan::kOff);
@@ -60,6 +65,11 @@ const config_enum_entry hnsw_rescore_choices[] = {
 	{"on", static_cast<int>(Rescore::kOn), false},
 	{"off", static_cast<int>(Rescore::kOff), false},
 	{nullptr, 0, false},
+};
+
+const config_enum_entry raise_ef_choices[] = {
+	{"auto", kRaiseUnlessSet, false}, {"on", kRaiseAlways, false},  {"off", kRaiseNever, false},
+	{"true", kRaiseAlways, true},     {"false", kRaiseNever, true}, {nullptr, 0, false},
 };
 
 /* The arrays are kept by PostgreSQL, and not const there. */
@@ -171,6 +181,8 @@ void define_reloptions()
 					   false, ShareUpdateExclusiveLock);
 	add_bool_reloption(both, "exact_search", "Whether all searches are exact, as with hnsw.exact_search", false,
 					   ShareUpdateExclusiveLock);
+	add_real_reloption(both, "target_recall", "Mean recall that searches aim at, unless hnsw.target_recall is set", 0,
+					   0, 1, ShareUpdateExclusiveLock);
 	pages::add_placement_option(both);
 	define_code_reloptions(both);
 	add_int_reloption(ivfflat_options_kind, "lists", "Number of inverted lists", kDefaultLists, kMinLists, kMaxLists,
@@ -183,6 +195,13 @@ void define_hnsw_settings()
 		DefineCustomIntVariable("hnsw.ef_search", "Sets the size of the dynamic candidate list for search",
 								"Valid range is 1..1000.", &hnsw_ef_search, kDefaultEfSearch, kMinEfSearch,
 								kMaxEfSearch, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	ef_search_setting = defined_setting("hnsw.ef_search");
+	DefineCustomRealVariable("hnsw.target_recall", "Sets the mean recall that searches aim at",
+							 "0 leaves it to the index's option, or to the default of 0.95.", &hnsw_target_recall, 0, 0,
+							 1, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	DefineCustomEnumVariable("hnsw.raise_ef_search", "Sets whether searches without a target aim at a recall of 0.95",
+							 "With \"auto\", they do unless hnsw.ef_search is set.", &raise_ef_search, kRaiseUnlessSet,
+							 raise_ef_choices, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	if (!follow_pgvector<hnsw_iterative_scan>("hnsw.iterative_scan"))
 		DefineCustomEnumVariable("hnsw.iterative_scan", "Sets the mode for iterative scans", nullptr,
 								 &hnsw_iterative_scan, static_cast<int>(IterativeScan::kOff),
@@ -267,6 +286,7 @@ const relopt_parse_elt option_fields[] = {
 	option_field("copy", RELOPT_TYPE_ENUM, offsetof(HnswOptions, copy)),
 	option_field("normalized", RELOPT_TYPE_BOOL, offsetof(HnswOptions, normalized)),
 	option_field("exact_search", RELOPT_TYPE_BOOL, offsetof(HnswOptions, exact_search)),
+	option_field("target_recall", RELOPT_TYPE_REAL, offsetof(HnswOptions, target_recall)),
 	option_field("lists", RELOPT_TYPE_INT, offsetof(HnswOptions, lists)), /* last: hnsw does not have it */
 };
 
@@ -375,7 +395,7 @@ void announce_reindex()
 			const char *name = lfirst_node(DefElem, option)->defname;
 			if (strcmp(name, "pending_limit") == 0 || strcmp(name, "copy") == 0 || strcmp(name, "lists") == 0 ||
 				strcmp(name, "normalized") == 0 || strcmp(name, "exact_search") == 0 ||
-				strcmp(name, pages::kPlacementOption) == 0)
+				strcmp(name, "target_recall") == 0 || strcmp(name, pages::kPlacementOption) == 0)
 				continue;
 			ereport(NOTICE, (errmsg("\"%s\" takes effect when the index is built again", name),
 							 errhint("Use REINDEX INDEX, or REINDEX INDEX CONCURRENTLY.")));
@@ -451,10 +471,30 @@ CopyOption option_copy(Relation index)
 	return options != nullptr ? options->copy : CopyOption::kAuto;
 }
 
+bool is_ef_search_set()
+{
+	return ef_search_setting->source != PGC_S_DEFAULT;
+}
+
+bool raises_ef_search()
+{
+	return raise_ef_search == kRaiseAlways || (raise_ef_search == kRaiseUnlessSet && !is_ef_search_set());
+}
+
+RecallTarget recall_target(Relation index)
+{
+	constexpr double kDefaultRecall = 0.95;
+	if (hnsw_target_recall > 0)
+		return {hnsw_target_recall, true};
+	if (const HnswOptions *options = set_options(index); options != nullptr && options->target_recall > 0)
+		return {options->target_recall, true};
+	return {raises_ef_search() ? kDefaultRecall : 0, false};
+}
+
 bool searches_exactly(Relation index)
 {
 	const HnswOptions *options = set_options(index);
-	return hnsw_exact_search || (options != nullptr && options->exact_search);
+	return hnsw_exact_search || (options != nullptr && options->exact_search) || recall_target(index).recall == 1;
 }
 
 ScanWants scan_wants(Relation index)

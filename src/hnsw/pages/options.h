@@ -35,6 +35,7 @@ struct HnswOptions {
 	int pending_limit; /* rows; kPendingLimitAuto; 0: insert into the graph at once */
 	CopyOption copy;
 	bool normalized, exact_search;
+	double target_recall; /* 0: not set */
 	int lists;
 };
 
@@ -65,6 +66,20 @@ extern double hnsw_oversampling;
 /* hnsw.exact_search. */
 extern bool hnsw_exact_search;
 
+/* hnsw.target_recall; 0: not set. */
+extern double hnsw_target_recall;
+
+/* Whether anybody has set hnsw.ef_search, even to its default. */
+bool is_ef_search_set();
+/* Whether the default target applies, as hnsw.raise_ef_search says. */
+bool raises_ef_search();
+
+struct RecallTarget {
+	double recall;    /* 0: there is none */
+	bool is_explicit; /* by the setting or the option; otherwise it is the default */
+};
+RecallTarget recall_target(Relation index);
+
 /* hnsw.use_copy, hnsw.debug_build_copy, hnsw.debug_build_on_pages. */
 extern bool hnsw_use_copy;
 extern bool hnsw_debug_build_copy;
@@ -83,7 +98,7 @@ struct ScanWants {
  * always goes on: pgvector's returns far more rows than hnsw.ef_search. */
 ScanWants scan_wants(Relation index);
 
-/* By the setting or by the option of that name. */
+/* By the setting or by the option of that name, or by a target of 1. */
 bool searches_exactly(Relation index);
 constexpr uint32 kMostProbed = 10000;
 

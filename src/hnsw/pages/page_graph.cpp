@@ -18,6 +18,7 @@ void PageGraph::init(Relation index, const IndexHandle *handle, MemoryContext co
 	handle_ = handle;
 	recent_ = pg::recent_buffers(index);
 	context_ = context;
+	hidden_ = {};
 	scratch_ = nullptr;
 	scratch_bytes_ = 0;
 	reads_ahead_ = false;
@@ -49,7 +50,7 @@ ConstNodeRecord PageGraph::locate(const char *page, uint32 id) const
 		return {nullptr, nullptr};
 	const ConstNodeRecord record = {reinterpret_cast<const uint8 *>(page) + record_offset(format, level_class, slot),
 									&handle_->layouts[level_class]};
-	if (record.header().state == NodeState::kFree)
+	if (record.header().state == NodeState::kFree || std::ranges::find(hidden_, id) != hidden_.end())
 		return {nullptr, nullptr};
 	return record;
 }

@@ -9,6 +9,8 @@
  */
 #pragma once
 
+#include <span>
+
 #include "hnsw/pages/index_handle.h"
 
 #include "pg/injection.h"
@@ -21,6 +23,9 @@ class PageGraph {
 public:
 	/* Scratch memory for values stored apart comes from `context`. */
 	void init(Relation index, const IndexHandle *handle, MemoryContext context);
+
+	/* Until the next init(), these records seem to be free. */
+	void hide(std::span<const uint32> ids) { hidden_ = ids; }
 
 	const NodeLayout &layout() const { return handle_->layouts[0]; }
 	const IndexHandle &handle() const { return *handle_; }
@@ -160,6 +165,7 @@ private:
 	const IndexHandle *handle_ = nullptr;
 	pg::RecentBuffers *recent_ = nullptr;
 	MemoryContext context_ = nullptr;
+	std::span<const uint32> hidden_;
 	uint8 *scratch_ = nullptr;
 	uint32 scratch_bytes_ = 0;
 	float *unpacked_ = nullptr;

@@ -31,6 +31,7 @@ extern "C" {
 #include "pages/free_space.h"
 #include "pages/page_change.h"
 #include "vecext/hnsw/index_format.h"
+#include "vecext/recall_curve.h"
 
 namespace vecext::hnsw {
 
@@ -95,10 +96,33 @@ constexpr uint32 kUnindexedNull = 1, kUnindexedZeroNorm = 2, kUnindexedHuge = 4,
 /* Beside a bit, shifted by this: VACUUM looks whether such rows are left (unindexed_marks.h). */
 constexpr int kDoubtShift = 16;
 
+/* How a search reads the graph. */
+enum CurveKind : uint8 { kPagesCurve, kCopyCurve, kLeanCopyCurve, kCurveKinds };
+
+struct MeasuredCurve {
+	int64 time;                  /* a TimestampTz */
+	uint64 nodes, removed_nodes; /* at that time */
+	RecallCurve curve;
+};
+
+/* Raise it when the meaning of an ef changes. Curves of other versions are ignored, and measured again. */
+constexpr uint64 kCurvesVersion = 1;
+
+/* See hnsw/recall/README.md. Libraries before 0.4.0 neither read nor write it, so their indexes have zeros here. */
+struct RecallState {
+	uint64 removed_nodes; /* by all VACUUMs */
+	uint64 version;
+	MeasuredCurve curves[kCurveKinds];
+
+	bool has_curve(CurveKind kind) const { return version == kCurvesVersion && !curves[kind].curve.is_empty(); }
+};
+static_assert(sizeof(RecallState) == 352);
+
 struct MetaPage {
 	IndexFormat format;
 	IndexState state;
 	NodeCodeState codes; /* kFeatureCompact only */
+	RecallState recall;
 };
 
 /* First thing on a pending page. Entries follow at kPendingEntriesOffset. */

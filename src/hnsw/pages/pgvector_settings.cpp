@@ -30,17 +30,6 @@ config_generic **all_settings(auto list)
 	}
 }
 
-config_generic *defined_setting(const char *name)
-{
-	if (GetConfigOption(name, true, false) == nullptr ||
-		(GetConfigOptionFlags(name, false) & GUC_CUSTOM_PLACEHOLDER) != 0)
-		return nullptr;
-	config_generic **setting = all_settings(get_guc_variables);
-	while (pg_strcasecmp((*setting)->name, name) != 0)
-		setting++;
-	return *setting;
-}
-
 /* pgvector has no assign hooks. A setting with one is a stranger's, and defining it again fails. */
 template <typename Setting>
 bool attach_to_setting(config_generic *generic, config_type type, decltype(Setting::assign_hook) assign)
@@ -54,6 +43,17 @@ bool attach_to_setting(config_generic *generic, config_type type, decltype(Setti
 }
 
 } /* namespace */
+
+config_generic *defined_setting(const char *name)
+{
+	if (GetConfigOption(name, true, false) == nullptr ||
+		(GetConfigOptionFlags(name, false) & GUC_CUSTOM_PLACEHOLDER) != 0)
+		return nullptr;
+	config_generic **setting = all_settings(get_guc_variables);
+	while (pg_strcasecmp((*setting)->name, name) != 0)
+		setting++;
+	return *setting;
+}
 
 void load_pgvector_first()
 {

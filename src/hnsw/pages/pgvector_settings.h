@@ -10,13 +10,16 @@
 #include "pg/compat.h"
 
 extern "C" {
-#include "utils/guc.h"
+#include "utils/guc_tables.h"
 }
 
 namespace vecext::hnsw {
 
 /* Loads pgvector if this database is being adopted and pgvector still serves its old indexes. */
 void load_pgvector_first();
+
+/* Null unless some library has defined the setting. */
+config_generic *defined_setting(const char *name);
 
 /* If another library has defined the setting, passes its present and all later values to `assign`.
  * Returns false if the caller has to define it. The first form is for integers and enums. */

@@ -74,8 +74,8 @@ bool CopyWalk::begin(IndexSearch *search)
 	search->way = GraphWay::kOtherSearch;
 	if (!query_.prepare(arena, graph, reader.handle->space, search->query.core.value, search->query.projection))
 		return false;
-	if (walk_.begin(arena, graph, &query_, {score_on_page, this}))
-		return run_round(*open.copy, promised_ef(wants));
+	if (walk_.begin(arena, graph, &query_, {score_on_page, this}, search->given.probe.hidden))
+		return run_round(*open.copy, promised_ef(search->progress));
 	search->way = blurred_ > kMostBlurred ? GraphWay::kTooCoarse : GraphWay::kChanged;
 	return false;
 }
@@ -101,7 +101,7 @@ bool CopyWalk::resume(const candidates::Demand &demand)
 		search_->way = GraphWay::kChanged;
 		return false;
 	}
-	return run_round(*copy, std::max<uint64>(promised_ef(search_->progress.wants), demand.k * demand.look_ahead));
+	return run_round(*copy, std::max<uint64>(promised_ef(search_->progress), demand.k * demand.look_ahead));
 }
 
 bool CopyWalk::walk_to_rank(uint32 rank)
@@ -159,6 +159,9 @@ bool CopyWalk::run_round(const SharedCopy &copy, uint32 ef)
 
 GraphWay CopyWalk::settle(const SharedCopy &copy, uint32 ef)
 {
+	/* A lean walk under a filter has its effort in the rank already. */
+	if (rank_ > kLeastRank && (!is_lean_ || (!is_last_ && search_->progress.wants.filter == ScanFilter::kNone)))
+		ef = std::max(ef, static_cast<uint32>(search_->aim.effort.at(rank_)));
 	packed::EndRule rule = packed::end_rule(rank_, ef);
 	if (is_lean_)
 		rule.least_nodes = std::max(rule.least_nodes, search_->progress.wants.ef);

@@ -48,7 +48,7 @@ public:
 		: search_(search), wants_(search->progress.wants), found_(search->found),
 		  begun_at_(position_for_marks(search->reader.index))
 	{
-		search->progress = {.wants = request, .looked = request.ef};
+		search->progress = {.wants = request, .least_ef = search->aim.least_ef, .looked = request.ef};
 		/* A beam is twice as wide as k, so a few dead rows need no second one. */
 		if (request.filter == ScanFilter::kNone)
 			wants_.trusted_rank = std::max(request.ef, request.k + request.k / 2);
@@ -245,7 +245,9 @@ private:
 		const uint64 dead = dead_before_row(found_, rows) * 3 / 2; /* the last beam has not met all */
 		const uint64 rank = std::max<uint64>(rows + dead, wants_.trusted_rank * 3 / 2);
 		/* A beam has two places for each unit of ef, and a dead node needs only one. */
-		const uint64 ef = std::max(rows, rows * demand.look_ahead / 2) + (rank - rows) / 2;
+		const uint64 ef = std::max({rows, rows * demand.look_ahead / 2,
+									static_cast<uint64>(search_->aim.effort.at(demand.consumed + missing))}) +
+						  (rank - rows) / 2;
 		if (ef > kMostEf || current_meta().state.centre_version != search_->reader.handle->centre_version)
 			return Stop::kIncomplete;
 		wants_.trusted_rank = rank;

@@ -11,6 +11,7 @@ extern "C" {
 #include "access/xact.h"
 }
 
+#include "hnsw/recall/schedule.h"
 #include "hnsw/search/copy_bounds.h"
 #include "hnsw/search/cosine_query.h"
 #include "hnsw/search/measure.h"
@@ -98,7 +99,7 @@ void begin_query(IndexSearch *search, const GraphQuery &query)
 	search->meta = read_meta(reader.index);
 	hold_handle(reader, search->meta);
 	search->way = GraphWay::kOtherSearch;
-	search->has_full_copy = search->is_counted = false;
+	search->is_described = search->has_full_copy = search->is_counted = false;
 	search->stats_before = *search->stats;
 	search->sample = {};
 }
@@ -115,6 +116,7 @@ IndexFacts describe_index(IndexSearch *search)
 	const bool served = query.is_ordered && !query.reads_all_rows && !query.value.isnull && copy_serves(reader);
 	search->way = open_copy(reader.index, handle, served).way;
 	search->has_full_copy = search->way == GraphWay::kCopy;
+	search->is_described = true;
 	return {
 		.unindexed = search->meta.state.unindexed,
 		.odd_query = odd_query,
@@ -126,11 +128,41 @@ IndexFacts describe_index(IndexSearch *search)
 	};
 }
 
+ScanWants aim_search(IndexSearch *search, uint32 k, bool is_filtered)
+{
+	const IndexReader &reader = search->reader;
+	if (const uint32 ef = search->given.probe.ef; ef > 0) {
+		search->aim = {{}, {ef, IterativeScan::kOff, false}, ef, {}};
+		return search->aim.wants;
+	}
+	if (!search->is_described) {
+		const bool serves = scan_wants(reader.index).iteration == IterativeScan::kOff && copy_serves(reader);
+		search->way = open_copy(reader.index, *reader.handle, serves).way;
+	}
+	search->curve = curve_kind_of(search->way);
+	search->aim = aim_of_search(reader.index, search->meta, search->curve, k, is_filtered);
+	measure_for_search(reader.index, search->meta, search->curve, search->aim.target);
+	return search->aim.wants;
+}
+
+EffortByRank nodes_for_target(const IndexSearch *search)
+{
+	return effort_for_target(search->reader.index, search->meta, kPagesCurve, search->aim.target)
+		.times(kNodesPerEf * beam_growth(search->meta));
+}
+
+double describe_recall(const IndexSearch *search, uint32 k)
+{
+	if (search->given.by_examples || static_cast<Rescore>(hnsw_rescore) == Rescore::kOff)
+		return NAN;
+	return expected_recall(search->reader.index, search->meta, search->curve, search->aim.wants, k);
+}
+
 void finish_batch(IndexSearch *search)
 {
 	pg::check_snapshot_age(search->reader.index, kMetaBlock, search->table->snapshot);
 	search->ways |= 1U << static_cast<int>(search->way);
-	if (std::exchange(search->is_counted, true))
+	if (std::exchange(search->is_counted, true) || search->given.probe.ef > 0)
 		return;
 	const candidates::SearchStats &now = *search->stats, &before = search->stats_before;
 	const uint64 records = std::max(now.nodes_visited - before.nodes_visited, now.distances - before.distances);
@@ -188,6 +220,7 @@ void prepare_source(IndexSearch *search)
 	}
 	prepare_distances(search->reader, search->query, search->given.value);
 	search->reader.graph.init(search->reader.index, search->reader.handle, search->reader.context);
+	search->reader.graph.hide(search->given.probe.hidden);
 	prepare_estimates(search->reader, search->query, search->meta);
 }
 

@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include "hnsw/copy/use.h"
+#include "hnsw/recall/aim.h"
 #include "hnsw/search/found_rows.h"
 
 extern "C" {
@@ -41,6 +41,9 @@ struct IndexSearch {
 	GraphQuery given;
 	MetaPage meta; /* when it began, or when a later batch opened a source */
 	GraphWay way;  /* of the last source */
+	bool is_described;
+	CurveKind curve;
+	RecallAim aim;
 	bool has_full_copy;
 	bool is_counted;
 	candidates::SearchStats stats_before;

@@ -33,20 +33,17 @@ uint32 nodes_wanted(ScorerKind kind, uint32 ef)
 	pg_unreachable();
 }
 
-/* Nodes have fewer neighbours than in pgvector, so a step costs less and finds less. The
- * factors here and in stretch_beam() are checked by the suite hnsw_recall. */
 uint32 nodes_for_vector(const ScanProgress &progress)
 {
-	constexpr uint32 kNodesPerEf = 2;
-	const float nodes = static_cast<float>(promised_ef(progress.wants) * kNodesPerEf) * progress.growth;
+	const float nodes = static_cast<float>(promised_ef(progress) * kNodesPerEf) * progress.growth;
 	return Max(progress.wants.ef, static_cast<uint32>(nodes));
 }
 
 } /* namespace */
 
-uint32 promised_ef(const ScanRequest &wants)
+uint32 promised_ef(const ScanProgress &progress)
 {
-	return Min(wants.ef, Max(static_cast<uint32>(hnsw_ef_search), wants.k));
+	return Min(progress.wants.ef, Max(progress.least_ef, progress.wants.k));
 }
 
 /* Fitted with `bench/run life-SET`. */
@@ -71,7 +68,7 @@ void stretch_beam(LayerSearch &layer, const PreparedQuery &query, const ScanProg
 		return;
 	constexpr uint32 kMostPerEf = 5;
 	constexpr float kErrors = 2;
-	const uint32 ef = promised_ef(progress.wants);
+	const uint32 ef = promised_ef(progress);
 	const uint32 rows = progress.wants.k > 0 ? Max(progress.wants.k, kLeastRank) : ef;
 	layer.stretch = {.nearest = Min(rows, ef), .most = ef * kMostPerEf, .errors = kErrors};
 }

@@ -12,8 +12,13 @@ namespace vecext::hnsw {
 /* The very best scores are outliers, and say little about where the nearest rows end. */
 constexpr uint32 kLeastRank = 10;
 
+/* Nodes have fewer neighbours than in pgvector, so a step costs less and finds less. The
+ * factors here and in stretch_beam() are checked by the suite hnsw_recall. */
+constexpr uint32 kNodesPerEf = 2;
+
 struct ScanProgress {
 	ScanRequest wants;
+	uint32 least_ef;        /* by the settings and the target of recall */
 	uint64 looked;          /* nodes that the beams of an iterative scan had room for */
 	bool exhausted = false; /* no edge leads that scan on */
 	uint64 tuples_visited = 0;
@@ -30,7 +35,7 @@ inline bool is_resumable(const ScanRequest &wants)
 
 /* The ef whose recall in pgvector a scan is to reach. What a caller adds for a filter or for
  * probes is generous already. */
-uint32 promised_ef(const ScanRequest &wants);
+uint32 promised_ef(const ScanProgress &progress);
 
 /* A beam of one width finds less in a larger graph. For the default format, this factor makes up for that. */
 float beam_growth(const MetaPage &meta);

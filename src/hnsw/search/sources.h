@@ -12,6 +12,7 @@
 #include "candidates/source.h"
 #include "hnsw/pages/options.h"
 #include "pg/filter_rows.h"
+#include "vecext/recall_curve.h"
 
 namespace vecext::hnsw {
 
@@ -24,6 +25,12 @@ MemoryContext query_context(const IndexSearch *search);
 
 /* ---- a query ---- */
 
+/* For a search that measures recall. */
+struct RecallProbe {
+	uint32 ef = 0;                       /* if not 0, it replaces all settings of effort */
+	std::span<const uint32> hidden = {}; /* records that the search must not meet */
+};
+
 struct GraphQuery {
 	NullableDatum value = {}; /* it must last until forget_query() */
 	bool by_examples = false; /* the value is a vecquery */
@@ -31,6 +38,7 @@ struct GraphQuery {
 	bool is_ordered = true;
 	bool reads_all_rows = false;
 	bool returns_distance = false;
+	RecallProbe probe = {};
 };
 
 /* Resets query_context(). */
@@ -49,6 +57,14 @@ struct IndexFacts {
 
 /* Raises an error if the query has the wrong dimensions. */
 IndexFacts describe_index(IndexSearch *search);
+
+/* Call it before opening a source: what the settings and the target of recall ask of a search for k rows. For a
+ * plain index scan, k is 0. */
+ScanWants aim_search(IndexSearch *search, uint32 k, bool is_filtered);
+/* After that: the nodes that the target asks a walk on pages to look at. */
+EffortByRank nodes_for_target(const IndexSearch *search);
+/* For EXPLAIN: the mean recall of searches like the last one. NaN if it is unknown. */
+double describe_recall(const IndexSearch *search, uint32 k);
 
 /* The graph distance of an SQL distance, plus what rounding may take away. */
 float graph_distance(const IndexSearch *search, double distance);

@@ -4,8 +4,6 @@
 #include "hnsw/write/merge_plan.h"
 
 extern "C" {
-#include "storage/lock.h"
-#include "storage/pmsignal.h"
 #include "utils/timestamp.h"
 }
 
@@ -19,20 +17,6 @@ extern "C" {
 namespace vecext::hnsw {
 
 namespace {
-
-/* LockHasWaiters() cannot serve, because it fails for a lock on the fast path. */
-bool is_waited_for(Relation index)
-{
-	LOCKTAG tag;
-	SET_LOCKTAG_RELATION(tag, MyDatabaseId, RelationGetRelid(index));
-	LockData *all = GetLockStatusData();
-	const bool waited_for = std::any_of(all->locks, all->locks + all->nelements, [&](const LockInstanceData &lock) {
-		return lock.waitLockMode != NoLock && memcmp(&lock.locktag, &tag, sizeof tag) == 0;
-	});
-	pfree(all->locks);
-	pfree(all);
-	return waited_for;
-}
 
 batch::PlanOptions plan_options(const IndexHandle &handle, int threads)
 {
@@ -50,7 +34,7 @@ bool GivingWay::is_time()
 	constexpr int kMillisecondsPerLook = 200;
 	CHECK_FOR_INTERRUPTS();
 	if (index_ != nullptr && !is_time_ && GetCurrentTimestamp() >= next_look_) {
-		is_time_ = is_waited_for(index_) || pages::database_is_claimed() || !PostmasterIsAlive();
+		is_time_ = pages::should_give_way();
 		next_look_ = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerLook);
 	}
 	return is_time_;

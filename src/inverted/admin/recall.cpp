@@ -10,13 +10,27 @@
 #include "inverted/pages/options.h"
 #include "inverted/search/scan.h"
 
+namespace vecext::inverted {
+
+namespace {
+
+class InvertedRecallRun final : public pages::RecallRun {
+	using RecallRun::RecallRun;
+	void prepare_scan(IndexScanDesc scan, uint32 /*query*/, uint32 k) override { expect_rows(scan, k); }
+};
+
+} /* namespace */
+
+} /* namespace vecext::inverted */
+
 VECEXT_FUNCTION(inverted_recall)
 {
 	using namespace vecext;
 	if (PG_ARGISNULL(0) || PG_ARGISNULL(1) || PG_ARGISNULL(2))
 		PG_RETURN_NULL();
 	const int sample = PG_GETARG_INT32(1), k = PG_GETARG_INT32(2);
-	pages::check_recall_arguments(sample, k);
+	pages::check_recall_argument("sample", sample);
+	pages::check_recall_argument("k", k);
 	const auto inspected = pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, inverted::kMethod);
 	if (inverted::is_text(inverted::opclass_traits(inspected.index).kind))
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
@@ -24,7 +38,11 @@ VECEXT_FUNCTION(inverted_recall)
 						errdetail("Its searches are exact, and its rows cannot serve as queries.")));
 	if (!PG_ARGISNULL(3))
 		pages::set_for_call("inverted.candidates", psprintf("%d", PG_GETARG_INT32(3)));
-	const double recall = pages::measure_recall(inspected, sample, k, {nullptr, nullptr, inverted::expect_rows});
+	inverted::InvertedRecallRun run(inspected);
+	run.sample_rows(sample, k);
+	run.find_nearest();
+	const double recall = run.mean_recall();
+	run.end();
 	pages::close_inspected(inspected);
 	if (std::isnan(recall))
 		PG_RETURN_NULL();

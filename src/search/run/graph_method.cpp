@@ -3,6 +3,7 @@
  * (strategy_run.h), and chooses again with what a failed one has learned.
  */
 #include <algorithm>
+#include <cmath>
 
 #include "search/run/exact_search.h"
 #include "search/run/explain_lines.h"
@@ -44,7 +45,6 @@ public:
 		MemoryContextSwitchTo(hnsw::query_context(graph_.index));
 		if (!query.begun) {
 			query.drops_late_rows = keeps_strict_order(query);
-			graph_.settings = hnsw::scan_wants(search_.plan.index);
 			graph_.choice = {.estimates = query.estimates};
 			search_anew(sought_at_first(query));
 		} else if (!resume_strategy(search_, graph_)) {
@@ -71,6 +71,10 @@ public:
 		if (search_.plan.guarded)
 			return;
 		ExplainPropertyText("Graph", hnsw::describe_reads(graph_.index), es);
+		const bool has_walked = graph_.aimed_rank > 0 && !is_exact(search_.strategy);
+		if (const double recall = has_walked ? hnsw::describe_recall(graph_.index, graph_.aimed_rank) : NAN;
+			!std::isnan(recall))
+			ExplainPropertyFloat("Expected Recall", nullptr, recall, 3, es);
 		explain_bitmap(search_.bitmap, es);
 		explain_count("Nodes Visited", stats.nodes_visited, es);
 		if (stats.codes > 0)
@@ -91,6 +95,9 @@ private:
 										 query.spec.all_rows,
 										 plan.returns_distance});
 		graph_.facts = hnsw::describe_index(graph_.index);
+		/* A range seeks all its rows. */
+		graph_.aimed_rank = sought < kMaxSought ? sought : 0;
+		graph_.settings = hnsw::aim_search(graph_.index, graph_.aimed_rank, plan.filter != nullptr);
 		graph_.coverage = coverage_of(query, graph_);
 		graph_.situation = situation_of(search_, graph_);
 		graph_.drawn = {};

@@ -29,11 +29,12 @@ struct GraphState {
 	uint32 ef; /* of the last search, for EXPLAIN */
 
 	/* Of one query. */
-	hnsw::ScanWants settings; /* what they make any scan of the index look at */
 	Choice choice;
 
 	/* Of one search from the nearest row. */
 	hnsw::IndexFacts facts;
+	uint32 aimed_rank;        /* the rows sought; 0: all within a range */
+	hnsw::ScanWants settings; /* what they and the target of recall make a scan look at */
 	Coverage coverage;
 	Situation situation;
 	SampleCounts drawn;

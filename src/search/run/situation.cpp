@@ -58,6 +58,7 @@ Situation situation_of(const FilteredSearch &search, const GraphState &graph)
 		.least_ef = graph.settings.ef,
 		.planned_ef = std::max<uint32>(hnsw::kMaxEfSearch, graph.settings.ef),
 		.look_ahead = look_ahead(query),
+		.target_nodes = hnsw::nodes_for_target(graph.index),
 	};
 }
 

@@ -20,6 +20,15 @@ double expected_share(const Choice &choice)
 	return choice.estimates.matches / std::max(choice.estimates.reach, 1.0);
 }
 
+/* The last row sought has the rank sought / share among all rows. */
+double matches_wanted(const Situation &situation, uint32_t sought, double share)
+{
+	constexpr double kLeastShare = 1e-9, kMost = 6.0 * kMaxSought;
+	share = std::clamp(share, kLeastShare, 1.0);
+	return std::min(std::max(sought * found_per_sought(share), situation.target_nodes.at(sought / share) * share),
+					kMost);
+}
+
 /* Sets the rows sought, and by them the rows wanted and ef. */
 void set_effort(const Situation &situation, Choice &choice, uint32_t sought)
 {
@@ -28,10 +37,11 @@ void set_effort(const Situation &situation, Choice &choice, uint32_t sought)
 	choice.wanted = sought;
 	if (filtered && sought < kMaxSought)
 		choice.wanted = static_cast<uint32_t>(
-			sought * found_per_sought(choice.near_share > 0 ? choice.near_share : expected_share(choice)));
+			matches_wanted(situation, sought, choice.near_share > 0 ? choice.near_share : expected_share(choice)));
 	choice.ef = std::max(situation.least_ef, filtered ? kFilterEf : 1);
 	if (sought < kMaxSought)
-		choice.ef = std::max({choice.ef, choice.wanted, sought * situation.look_ahead});
+		choice.ef = std::max({choice.ef, choice.wanted, sought * situation.look_ahead,
+							  static_cast<uint32_t>(std::min<float>(situation.target_nodes.at(sought), kMaxSought))});
 }
 
 Outlook outlook_of(const Situation &situation, const Choice &choice)
@@ -59,7 +69,7 @@ Outlook outlook_at(const Situation &situation, const Choice &choice, double shar
 {
 	Outlook outlook = outlook_of(situation, choice);
 	outlook.matches = share * outlook.reach;
-	outlook.wanted = choice.sought * found_per_sought(share);
+	outlook.wanted = matches_wanted(situation, choice.sought, share);
 	return outlook;
 }
 

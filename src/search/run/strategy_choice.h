@@ -11,6 +11,7 @@
 #include <cstdint>
 
 #include "search/run/regime.h"
+#include "vecext/recall_curve.h"
 
 namespace vecext::search {
 
@@ -37,18 +38,19 @@ struct FilterEstimates {
 /* What holds for a whole batch. */
 struct Situation {
 	SearchCosts costs;
-	double pages;         /* of the table, at least 1 */
-	bool filtered;        /* not all rows of the index pass */
-	bool has_bitmap;      /* the plan can make one */
-	bool has_copy;        /* the index has a packed copy that serves this search */
-	bool ranged;          /* the filter bounds the distance */
-	bool range_ends_walk; /* and that bound is a finite graph distance */
-	bool exact_only;      /* a walk would miss rows that are wanted */
-	bool rows_returned;   /* by earlier batches */
-	int forced;           /* a Strategy, or kChooseStrategy */
-	uint32_t least_ef;    /* by the settings */
-	uint32_t planned_ef;  /* up to it, the planner has compared the graph with reading all rows */
-	uint32_t look_ahead;  /* nodes looked at for each row sought, at least */
+	double pages;                   /* of the table, at least 1 */
+	bool filtered;                  /* not all rows of the index pass */
+	bool has_bitmap;                /* the plan can make one */
+	bool has_copy;                  /* the index has a packed copy that serves this search */
+	bool ranged;                    /* the filter bounds the distance */
+	bool range_ends_walk;           /* and that bound is a finite graph distance */
+	bool exact_only;                /* a walk would miss rows that are wanted */
+	bool rows_returned;             /* by earlier batches */
+	int forced;                     /* a Strategy, or kChooseStrategy */
+	uint32_t least_ef;              /* by the settings */
+	uint32_t planned_ef;            /* up to it, the planner has compared the graph with reading all rows */
+	uint32_t look_ahead;            /* nodes looked at for each row sought, at least */
+	EffortByRank target_nodes = {}; /* that a walk on pages must look at for the target of recall */
 };
 
 /* What was chosen, and what was learned on the way. Each choice of a query starts from the last. */

@@ -1,0 +1,150 @@
+/*
+ * recall_curves.cpp: see recall_curves.h.
+ *
+ * Each step doubles ef, and repeats only the queries that still miss a row. Where those would cost too much, it takes
+ * a random part of them, and assumes that the misses of the others fall by the same factor.
+ */
+#include <algorithm>
+
+#include "hnsw/admin/recall_curves.h"
+
+extern "C" {
+#include "utils/timestamp.h"
+}
+
+#include "hnsw/admin/recall_run.h"
+#include "hnsw/copy/build.h"
+#include "hnsw/recall/aim.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+constexpr uint32 kQueries = 1000, kQueriesWithoutScreen = 400;
+/* The recall of a hundred rows varies less between queries than that of ten. */
+constexpr uint32 kDeepQueries = 200;
+
+/* Sums over queries. A query adds at most 1 to each. */
+struct Misses {
+	double rows, nearest, poor;
+
+	void operator+=(const Misses &more) { *this = {rows + more.rows, nearest + more.nearest, poor + more.poor}; }
+};
+
+Misses misses_of(const pages::RecallHits &hits)
+{
+	const double rows = hits.wanted > 0 ? 1 - static_cast<double>(hits.found) / hits.wanted : 0;
+	return {rows, hits.has_nearest ? 0.0 : 1.0, rows >= 0.5 ? 1.0 : 0.0};
+}
+
+struct OpenQuery {
+	uint32 number;
+	Misses misses;
+};
+
+struct SeriesOfRank {
+	MissSeries rows, nearest, poor;
+};
+
+/* A sample without a miss does not prove that there is none, so half a row counts as missed. The rarer events lean
+ * towards the factor of all rows. */
+Misses next_shares(const Misses &shares, const Misses &before, const Misses &now, uint32 k)
+{
+	const double half_row = 0.5 / k, factor = (now.rows + half_row) / (before.rows + half_row);
+	return {shares.rows * factor, shares.nearest * (now.nearest + factor) / (before.nearest + 1),
+			shares.poor * (now.poor + factor) / (before.poor + 1)};
+}
+
+SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 count, uint64 nodes)
+{
+	constexpr uint32 kEfOfAllQueries = 24000, kFewestQueries = 16, kMostEf = 6400, kLeastSteps = 3;
+	constexpr uint64 kNodesPerEf = 8; /* beyond it, an exact search is faster */
+	constexpr double kFewMisses = 0.004;
+	const MissSeries empty = {static_cast<uint16>(k), {}};
+	SeriesOfRank series = {empty, empty, empty};
+	Misses shares = {1, 1, 1};
+	auto *open = static_cast<OpenQuery *>(palloc(count * sizeof(OpenQuery)));
+	for (uint32 i = 0; i < count; i++)
+		open[i] = {i, shares};
+	for (uint32 step = 0; step < MissSeries::kMostSteps && count > 0; step++) {
+		run.ef = empty.ef_of_step(step);
+		if (run.ef > kMostEf || (step >= kLeastSteps && run.ef > nodes / kNodesPerEf) ||
+			(run.ef > kMaxEfSearch && shares.rows < kFewMisses))
+			break;
+		count = std::min(count, std::max(kEfOfAllQueries / run.ef, kFewestQueries));
+		Misses before = {}, now = {};
+		for (OpenQuery &query : std::span(open, count)) {
+			before += query.misses;
+			query.misses = misses_of(run.search(query.number, k));
+			now += query.misses;
+		}
+		shares = next_shares(shares, before, now, k);
+		series.rows.append(shares.rows);
+		series.nearest.append(shares.nearest);
+		series.poor.append(shares.poor);
+		const auto is_done = [](const OpenQuery &query) { return query.misses.rows + query.misses.nearest == 0; };
+		count = std::remove_if(open, open + count, is_done) - open;
+	}
+	return series;
+}
+
+/* A search for one row does the same as one for ten. */
+RecallCurve measure_curve(GraphRecallRun &run, uint64 nodes)
+{
+	const uint32 count = run.queries().size();
+	const SeriesOfRank usual = measure_rank(run, kMeasuredRanks[1], count, nodes);
+	const SeriesOfRank deep = measure_rank(run, kMeasuredRanks[2], std::min(count, kDeepQueries), nodes);
+	return {{usual.nearest, usual.rows, deep.rows}, usual.poor};
+}
+
+void store_curve(Relation index, CurveKind kind, const MeasuredCurve &measured)
+{
+	change_meta(index, false, [&](MetaPage &meta) {
+		if (meta.recall.version != kCurvesVersion)
+			meta.recall = {meta.recall.removed_nodes, kCurvesVersion, {}};
+		meta.recall.curves[kind] = measured;
+	});
+}
+
+} /* namespace */
+
+CurveKind current_curve_kind(Relation index)
+{
+	const IndexHandle *handle = copy_handle(cached_handle(index, read_meta(index)), CurrentMemoryContext);
+	return curve_kind_of(open_copy(index, *handle, true).way);
+}
+
+bool measure_curves(const pages::InspectedIndex &inspected, void (*give_way)())
+{
+	Relation index = inspected.index;
+	pages::set_for_call("hnsw.rescore", "auto");
+	pages::set_for_call("hnsw.oversampling", "1");
+	pages::set_for_call("hnsw.exact_search", "off");
+	pages::set_for_call("hnsw.target_recall", "0");
+	const MetaPage meta = read_meta(index);
+	MeasuredCurve measured = {GetCurrentTimestamp(), estimated_nodes(index, meta), meta.recall.removed_nodes, {}};
+
+	GraphRecallRun run(inspected, give_way);
+	run.sample_rows(run.can_screen() ? kQueries : kQueriesWithoutScreen, kMeasuredRanks[1]);
+	for (pages::RecallQuery &query : run.queries().first(std::min<size_t>(run.queries().size(), kDeepQueries)))
+		query.k = kMeasuredRanks[2];
+	run.hide_sampled_rows();
+	run.find_nearest();
+
+	pages::set_for_call("hnsw.use_copy", "off");
+	measured.curve = measure_curve(run, measured.nodes);
+	store_curve(index, kPagesCurve, measured);
+	pages::set_for_call("hnsw.use_copy", "on");
+	bool is_finished = !run.queries().empty();
+	if (const CurveKind kind = current_curve_kind(index); kind != kPagesCurve) {
+		measured.curve = measure_curve(run, measured.nodes);
+		if (current_curve_kind(index) == kind)
+			store_curve(index, kind, measured);
+		else
+			is_finished = false;
+	}
+	run.end();
+	return is_finished;
+}
+
+} /* namespace vecext::hnsw */

@@ -1,0 +1,43 @@
+/*
+ * recall_run.h: pages/recall.h for a graph. A sampled row is hidden from its own search (hnsw/recall/README.md).
+ */
+#pragma once
+
+#include "hnsw/pages/page_graph.h"
+#include "pages/recall.h"
+#include "vecext/batch/pair_screen.h"
+
+namespace vecext::hnsw {
+
+class GraphRecallRun final : public pages::RecallRun {
+public:
+	/* `give_way` is called often, with no page locked. It may be null. */
+	explicit GraphRecallRun(const pages::InspectedIndex &inspected, void (*give_way)() = nullptr);
+
+	/* Whether find_nearest() takes little more time for many queries than for few. */
+	bool can_screen() const;
+	/* After sample_rows(). */
+	void hide_sampled_rows();
+
+	uint32 ef = 0; /* of all searches; 0 leaves it to the settings */
+
+private:
+	void prepare_scan(IndexScanDesc scan, uint32 query, uint32 k) override;
+	bool is_indexed(Datum value) override;
+	void compare(std::span<const Row> rows) override;
+	void poll() override;
+
+	void hide_node(uint32 query, uint32 node, ConstNodeRecord record);
+	void prepare_screen();
+
+	void (*give_way_)();
+	Arena arena_;
+	MetaPage meta_;
+	IndexFormat table_format_; /* the index's, but values keep the precision that they have in the table */
+	PageGraph graph_;
+	std::span<const uint32> *hidden_ = nullptr; /* for each query: its node's records */
+	CodeSpace space_ = {};
+	batch::PairScreen screen_;
+};
+
+} /* namespace vecext::hnsw */

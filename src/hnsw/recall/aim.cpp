@@ -1,0 +1,114 @@
+/*
+ * aim.cpp: see aim.h.
+ */
+#include <algorithm>
+#include <cmath>
+
+#include "hnsw/recall/aim.h"
+
+#include "hnsw/copy/build.h"
+#include "hnsw/pages/opclass.h"
+#include "hnsw/recall/schedule.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+constexpr uint32 kUsualRank = kMeasuredRanks[1];
+
+/* On hard data, the ef for one recall rises as the root of the rows. */
+float growth_since(Relation index, const MetaPage &meta, const MeasuredCurve &measured)
+{
+	constexpr float kMostTimes = 16;
+	const float times = static_cast<float>(estimated_nodes(index, meta)) / std::max<float>(measured.nodes, 1);
+	return std::sqrt(std::clamp(times, 1.0F, kMostTimes));
+}
+
+/* About what a million rows of hard data need. */
+EffortByRank effort_without_curve(double recall)
+{
+	constexpr double kEfTimesMisses = 8;
+	const auto ef = static_cast<float>(std::min<double>(kEfTimesMisses / (1 - recall), kMaxEfSearch));
+	return {{ef, ef, 2 * ef}};
+}
+
+bool needs_exact_search(Relation index, const MetaPage &meta, CurveKind kind, double recall, uint32 rank)
+{
+	if (const MeasuredCurve *measured = curve_in_use(index, meta, kind))
+		return !measured->curve.reaches(recall, rank);
+	return estimated_nodes(index, meta) < kFewestNodesForTarget;
+}
+
+} /* namespace */
+
+CurveKind curve_kind_of(GraphWay way)
+{
+	return way == GraphWay::kCopy ? kCopyCurve : way == GraphWay::kLeanCopy ? kLeanCopyCurve : kPagesCurve;
+}
+
+const char *curve_name(CurveKind kind)
+{
+	return kind == kCopyCurve ? "copy" : kind == kLeanCopyCurve ? "lean copy" : "pages";
+}
+
+const MeasuredCurve *curve_in_use(Relation index, const MetaPage &meta, CurveKind kind)
+{
+	if (!meta.recall.has_curve(kPagesCurve))
+		return nullptr;
+	const MeasuredCurve &own = meta.recall.curves[kind], &of_pages = meta.recall.curves[kPagesCurve];
+	if (!meta.recall.has_curve(kind) || (own.time < of_pages.time && is_curve_stale(index, meta, kind)))
+		return &of_pages;
+	return &own;
+}
+
+EffortByRank effort_for_target(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target)
+{
+	constexpr float kMostPoorQueries = 0.012F;
+	if (target.recall == 0 || target.recall == 1)
+		return {};
+	const MeasuredCurve *measured = curve_in_use(index, meta, kind);
+	if (measured == nullptr)
+		return target.is_explicit ? effort_without_curve(target.recall) : EffortByRank{};
+	const float growth = growth_since(index, meta, *measured);
+	EffortByRank effort = measured->curve.effort_for(target.recall).times(growth);
+	if (target.is_explicit)
+		return effort;
+	const float for_poor_queries = measured->curve.poor.ef_for(kMostPoorQueries) * growth;
+	for (float &ef : effort.ef)
+		ef = std::min<float>(std::max(ef, for_poor_queries), kMaxEfSearch);
+	return effort;
+}
+
+RecallAim aim_of_search(Relation index, const MetaPage &meta, CurveKind kind, uint32 k, bool is_filtered)
+{
+	const uint32 rank = k > 0 ? k : kUsualRank;
+	RecallAim aim = {recall_target(index), scan_wants(index), static_cast<uint32>(hnsw_ef_search), {}};
+	ScanWants &wants = aim.wants;
+	const uint32 deepest = is_filtered ? kMeasuredRanks[kMeasuredRankCount - 1] : rank;
+	if (aim.target.is_explicit && needs_exact_search(index, meta, kind, aim.target.recall, deepest))
+		wants = {wants.ef, IterativeScan::kOff, true};
+	if (wants.everything)
+		return aim;
+	/* A plain index scan returns about ef rows, so it keeps the usual ef. */
+	if (aim.target.is_explicit && !is_ef_search_set() && k > 0 && !is_filtered && !is_ivfflat(index))
+		aim.least_ef = wants.ef = kUsualRank;
+	aim.effort = effort_for_target(index, meta, kind, aim.target);
+	const auto ef = static_cast<uint32>(std::min<float>(std::ceil(aim.effort.at(rank)), kMostProbed));
+	aim.least_ef = std::max(aim.least_ef, ef);
+	wants.ef = std::max(wants.ef, ef);
+	return aim;
+}
+
+double expected_recall(Relation index, const MetaPage &meta, CurveKind kind, const ScanWants &wants, uint32 k)
+{
+	constexpr double kDigits = 1e4;
+	if (wants.everything)
+		return 1;
+	const MeasuredCurve *measured = curve_in_use(index, meta, kind);
+	if (measured == nullptr)
+		return NAN;
+	const float ef = static_cast<float>(std::max(wants.ef, k)) / growth_since(index, meta, *measured);
+	return std::round(measured->curve.recall_at(ef, k) * kDigits) / kDigits;
+}
+
+} /* namespace vecext::hnsw */

@@ -1,0 +1,34 @@
+/*
+ * aim.h: turns the settings and an index's curves into the effort of one search (README.md).
+ */
+#pragma once
+
+#include "hnsw/copy/use.h"
+
+namespace vecext::hnsw {
+
+/* The curve of searches that go this way. */
+CurveKind curve_kind_of(GraphWay way);
+/* "pages", "copy" or "lean copy". */
+const char *curve_name(CurveKind kind);
+
+struct RecallAim {
+	RecallTarget target;
+	ScanWants wants;     /* for the rows sought, if there is no filter */
+	uint32 least_ef;     /* for any rank */
+	EffortByRank effort; /* the ef that the target needs */
+};
+
+/* For a search of k rows; 0 means a plain index scan, which does not know its LIMIT. */
+RecallAim aim_of_search(Relation index, const MetaPage &meta, CurveKind kind, uint32 k, bool is_filtered);
+
+/* Only the last part of that. */
+EffortByRank effort_for_target(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target);
+
+/* The mean recall of a search without a filter. NaN if the index has no curve. */
+double expected_recall(Relation index, const MetaPage &meta, CurveKind kind, const ScanWants &wants, uint32 k);
+
+/* The curve that serves a kind of search. That of pages stands in for one that is missing or older. Null: none. */
+const MeasuredCurve *curve_in_use(Relation index, const MetaPage &meta, CurveKind kind);
+
+} /* namespace vecext::hnsw */

@@ -1,0 +1,149 @@
+/*
+ * schedule.cpp: see schedule.h.
+ */
+#include <algorithm>
+#include <atomic>
+
+#include "hnsw/recall/schedule.h"
+
+extern "C" {
+#include "access/xact.h"
+#include "access/xlog.h"
+#include "common/hashfn.h"
+#include "replication/walsender.h"
+#include "replication/walsender_private.h"
+#include "utils/guc.h"
+}
+
+#include "hnsw/copy/build.h"
+#include "pages/merge_worker.h"
+#include "pg/spare_shared_memory.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+constexpr uint32 kSecondsOfTurn = 10, kSecondsAfterFailure = 60;
+
+bool measures_recall = true;
+Oid built_to_measure = InvalidOid; /* by this transaction */
+
+/* Times are those of now_in_seconds(). */
+struct MeasuringTurns {
+	std::atomic<uint32> taken_until;
+	std::atomic<uint32> resting_until[61]; /* by a hash of the index */
+
+	std::atomic<uint32> &rest_of(const MeasureOrder &order)
+	{
+		return resting_until[hash_combine(order.database, order.index) % lengthof(resting_until)];
+	}
+};
+
+/* Without room in shared memory, each process limits only its own requests. */
+MeasuringTurns &measuring_turns()
+{
+	static MeasuringTurns own, *turns;
+	if (turns == nullptr)
+		turns = static_cast<MeasuringTurns *>(pg::spare_shared_memory("vecext recall", sizeof(MeasuringTurns)));
+	if (turns == nullptr)
+		turns = &own;
+	return *turns;
+}
+
+void start_recall_worker(Oid index)
+{
+	const MeasureOrder order = {MyDatabaseId, index};
+	MeasuringTurns &turns = measuring_turns();
+	const uint32 now = now_in_seconds();
+	uint32 taken_until = turns.taken_until;
+	if (now < taken_until || now < turns.rest_of(order) ||
+		!turns.taken_until.compare_exchange_strong(taken_until, now + kSecondsOfTurn))
+		return;
+	BackgroundWorker worker = pages::database_worker("vecext recall worker", "vecext_recall_worker_main", MyDatabaseId);
+	memcpy(worker.bgw_extra, &order, sizeof order);
+	RegisterDynamicBackgroundWorker(&worker, nullptr);
+}
+
+bool is_measuring_due(Relation index, const MetaPage &meta, CurveKind kind, bool has_target)
+{
+	return measures_recall &&
+		   estimated_nodes(index, meta) >= (has_target ? kFewestNodesForTarget : kFewestNodesByDefault) &&
+		   is_curve_stale(index, meta, kind) && !RecoveryInProgress() && !RelationUsesLocalBuffers(index) &&
+		   !IsBinaryUpgrade;
+}
+
+bool sends_wal()
+{
+	return std::any_of(WalSndCtl->walsnds, WalSndCtl->walsnds + max_wal_senders,
+					   [](const WalSnd &sender) { return sender.pid != 0; });
+}
+
+/* The searches of a standby cannot ask for a curve. */
+bool is_due_without_search(Relation index)
+{
+	constexpr uint64 kNodesOfCostlyBuild = 500000;
+	const MetaPage meta = read_meta(index);
+	const bool has_target = options_of(index).target_recall > 0;
+	return is_measuring_due(index, meta, kPagesCurve, has_target) && !options_of(index).exact_search &&
+		   (has_target || estimated_nodes(index, meta) >= kNodesOfCostlyBuild || sends_wal());
+}
+
+void measure_at_commit(XactEvent event, void *)
+{
+	if (event == XACT_EVENT_PRE_COMMIT && built_to_measure != InvalidOid)
+		start_recall_worker(built_to_measure);
+	built_to_measure = InvalidOid;
+}
+
+} /* namespace */
+
+bool is_curve_stale(Relation index, const MetaPage &meta, CurveKind kind)
+{
+	if (!meta.recall.has_curve(kind))
+		return true;
+	const MeasuredCurve &measured = meta.recall.curves[kind];
+	const auto removed = static_cast<int64>(meta.recall.removed_nodes - measured.removed_nodes);
+	const auto grown = static_cast<int64>(estimated_nodes(index, meta) - measured.nodes);
+	return 2 * std::max(removed, grown + removed) > static_cast<int64>(measured.nodes);
+}
+
+void measure_for_search(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target)
+{
+	if (target.recall > 0 && is_measuring_due(index, meta, kind, target.is_explicit) && !searches_exactly(index) &&
+		!pages::is_ours_alone(index))
+		start_recall_worker(RelationGetRelid(index));
+}
+
+void measure_after_build(Relation index)
+{
+	if (is_due_without_search(index))
+		built_to_measure = RelationGetRelid(index);
+}
+
+void measure_after_vacuum(Relation index)
+{
+	if (is_due_without_search(index))
+		start_recall_worker(RelationGetRelid(index));
+}
+
+void keep_measuring_turn(const MeasureOrder &order)
+{
+	measuring_turns().taken_until = now_in_seconds() + kSecondsOfTurn;
+	measuring_turns().rest_of(order) = now_in_seconds() + kSecondsAfterFailure;
+}
+
+void end_measuring_turn(const MeasureOrder &order, bool is_finished)
+{
+	if (is_finished)
+		measuring_turns().rest_of(order) = now_in_seconds() + 1;
+	measuring_turns().taken_until = 0;
+}
+
+void define_measuring()
+{
+	DefineCustomBoolVariable("hnsw.measure_recall", "Lets indexes measure their recall in the background", nullptr,
+							 &measures_recall, true, PGC_SUSET, 0, nullptr, nullptr, nullptr);
+	RegisterXactCallback(measure_at_commit, nullptr);
+}
+
+} /* namespace vecext::hnsw */

@@ -1,0 +1,37 @@
+/*
+ * schedule.h: when an index measures its recall (README.md). The server runs one worker for that at a time.
+ *
+ * Nothing here waits. A request that cannot be served is forgotten, and a later search repeats it.
+ */
+#pragma once
+
+#include "hnsw/pages/options.h"
+#include "hnsw/pages/pages.h"
+
+namespace vecext::hnsw {
+
+/* Smaller indexes are measured only by hand. */
+constexpr uint64 kFewestNodesForTarget = 1000, kFewestNodesByDefault = 10000;
+
+/* Whether the curve is missing, or too many nodes have come or gone since it was measured. */
+bool is_curve_stale(Relation index, const MetaPage &meta, CurveKind kind);
+
+/* Each starts the worker if a curve is due. After a build, it starts when the transaction commits. */
+void measure_for_search(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target);
+void measure_after_build(Relation index);
+void measure_after_vacuum(Relation index);
+
+/* What the worker finds in bgw_extra. */
+struct MeasureOrder {
+	Oid database, index;
+};
+
+/* The worker calls this at least every few seconds, so that no second one starts. */
+void keep_measuring_turn(const MeasureOrder &order);
+/* An index that was not finished must wait a minute, so that one that always fails cannot starve the others. */
+void end_measuring_turn(const MeasureOrder &order, bool is_finished);
+
+/* In _PG_init: defines hnsw.measure_recall. */
+void define_measuring();
+
+} /* namespace vecext::hnsw */
