@@ -29,6 +29,35 @@ for options in "pending_limit = 100000" "pending_limit = 0"; do
 	done
 done
 
+# ---- more rows with one value than a node holds ----
+
+nodes() { sql "SELECT nodes FROM hnsw_stats('items_v')"; }
+merge() { sql "SELECT hnsw_merge('items_v')" >/dev/null; }
+copies_found() { sql "SET hnsw.ef_search = 200; SELECT count(*) FROM search(1, 300), unnest(distances) AS d WHERE d < 1e-6"; }
+often="DO 'BEGIN FOR i IN 1..400 LOOP UPDATE items SET note = i WHERE id = 1; COMMIT; END LOOP; END'"
+pending_scanned() {
+	sql "SET enable_sort = off; EXPLAIN ANALYZE SELECT id FROM items ORDER BY v $operator new_value(1) LIMIT 10" |
+		sed -n 's/^ *Pending Rows Scanned: //p'
+}
+for name in rounded coded halves; do
+	layout $name
+	hnsw_table 1000 "pending_limit = 100000"
+	sql -c "CREATE INDEX items_note ON items (note)" "$often"
+	pending_scanned >/dev/null
+	at_most "$(pending_scanned)" 10 "$name: a search marks the dead versions of an often updated row"
+	merge
+	at_most "$(nodes)" 1005 "$name: pruned versions make room for later ones"
+	hnsw_clean "$name, after 400 updates of a row"
+
+	sql "VACUUM (INDEX_CLEANUP on) items"
+	sql "INSERT INTO items (id, seed, v) SELECT id, 1, new_value(1) FROM generate_series(2001, 2799) AS id"
+	merge
+	is "$(nodes) $(copies_found)" "1099 300" "$name: 800 equal rows fill 100 nodes, and are found"
+	sql -c "DELETE FROM items WHERE seed = 1 AND (id < 2300 OR id / 50 % 2 = 0)" "VACUUM items"
+	is "$(copies_found)" 250 "$name: the rest is found after the first and some others are gone"
+	hnsw_clean "$name, with equal rows"
+done
+
 # ---- WAL ----
 
 # Two values of this size fill a page, which the merge frees. No images of pages.

@@ -94,6 +94,7 @@ private:
 	void expand_deferred(const Graph &graph);
 	float code_error(float norm_squared, float spread) const;
 	bool codes_are_blind(const Graph &graph);
+	bool measures_are_blind() const;
 	float peek(const Graph &graph, uint32_t record);
 	void set_limits();
 	bool keep_score(float score);

@@ -33,6 +33,12 @@ bool is_record(const Graph &graph, uint32_t record)
 	return record != kNoRecord && record < graph.shape.records;
 }
 
+/* The error of a code with so many bits, as a share of its vector's length. */
+float distortion(uint32_t bits)
+{
+	return bits == 1 ? 0.755f : bits == 2 ? 0.365f : 0.108f;
+}
+
 } /* namespace */
 
 /* The numbers are fitted. The slack decides on clustered data, the floor on data of few true dimensions, and
@@ -149,7 +155,7 @@ WalkEnd Walk::settle(const Graph &graph, const EndRule &rule)
 		return end;
 	if (measured_.empty())
 		return WalkEnd::kBroken;
-	if (expanded_ >= rule.most_steps && codes_are_blind(graph))
+	if (expanded_ >= rule.most_steps && (codes_are_blind(graph) || (graph.shape.lean && measures_are_blind())))
 		return WalkEnd::kTooCoarse;
 	/* A product errs by the query's length, however near the node is. */
 	constexpr float kLeastProductErrors = 2;
@@ -179,6 +185,17 @@ bool Walk::codes_are_blind(const Graph &graph)
 		return false;
 	const double deviation = std::sqrt((squares - sum * sum / count) / (count - 1));
 	return code_error(recent_norm_, spread()) > kMostErrorPerDeviation * deviation;
+}
+
+/* A lean graph's caller measures by codes too, usually of four bits. Their error widens the scores' deviation, and so
+ * hides from codes_are_blind(). It shows in how many nodes could be mistaken for the nearest. */
+bool Walk::measures_are_blind() const
+{
+	constexpr uint32_t kBits = 4, kMostPerRank = 8;
+	constexpr float kErrors = 2;
+	const float error = code_error(recent_norm_, spread()) / distortion(query_->weights.bits) * distortion(kBits);
+	const auto is_in_doubt = [&](const Measured &node) { return node.score < nearest_[0] + kErrors * error; };
+	return std::ranges::count_if(measured_, is_in_doubt) / kMostPerRank >= rule_.rank;
 }
 
 /* The score of a record that is no part of the walk. It is not finite if there is no node. */
@@ -322,10 +339,9 @@ void Walk::expand_deferred(const Graph &graph)
 /* The standard deviation of an estimate. Only the part of the query across the node's vector errs. */
 float Walk::code_error(float norm_squared, float spread) const
 {
-	const uint32_t bits = query_->weights.bits;
-	const float distortion = bits == 1 ? 0.755f : bits == 2 ? 0.365f : 0.108f;
 	const float across = std::min(std::max(spread, 0.0f), query_->norm_squared);
-	return 2 * distortion * std::sqrt(norm_squared / static_cast<float>(query_->dims)) * std::sqrt(across);
+	return 2 * distortion(query_->weights.bits) * std::sqrt(norm_squared / static_cast<float>(query_->dims)) *
+		   std::sqrt(across);
 }
 
 float Walk::spread() const

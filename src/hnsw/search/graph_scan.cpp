@@ -90,10 +90,10 @@ public:
 			return decide_near_tie(row, candidate);
 		search_->stats->rescored++;
 		if (search_->query.rescore != RescoreFrom::kIndex || row.node == kNoNode)
-			return measure_in_table(search_, candidate);
+			return measure_row(candidate);
 		IndexDistance distance = {};
 		return distance_in_index(search_, row, &distance) &&
-			   (set_interval(search_, distance, candidate) || measure_in_table(search_, candidate));
+			   (set_interval(search_, distance, candidate) || measure_row(candidate));
 	}
 
 	bool wants_prefetch() override
@@ -309,6 +309,17 @@ private:
 		return candidate;
 	}
 
+	/* An invisible row never reaches the caller, who would report it. The versions of an updated row are all tied, and
+	 * so all end here. */
+	bool measure_row(candidates::Candidate &candidate)
+	{
+		if (measure_in_table(search_, candidate))
+			return true;
+		if (candidate.rank == search_->table->order.of_null().rank)
+			report(candidate, search_->table->test(candidate.tid, false));
+		return false;
+	}
+
 	/* If the index stores values unchanged, all rows of a node have the same one, and one read serves them all. */
 	bool decide_near_tie(const FoundRow &row, candidates::Candidate &candidate)
 	{
@@ -318,7 +329,7 @@ private:
 			candidate.set_exact({tied_distance_});
 			return true;
 		}
-		if (!measure_in_table(search_, candidate))
+		if (!measure_row(candidate))
 			return false;
 		tied_node_ = row.node;
 		tied_distance_ = candidate.lower;
