@@ -1,0 +1,143 @@
+"""A table with an hnsw index, a model of its rows, and the events of its life."""
+
+import subprocess
+from collections.abc import Callable
+from typing import Any
+
+import numpy as np
+import psycopg
+from choices import Choices
+from compare import SESSION
+from pgvector.psycopg import register_vector
+from tables import FLOAT_DISTANCES
+from vectors import Random, random_vectors
+
+LAYOUTS = ["", "layout = inline", "layout = plain", "layout = compact, exact = heap"]
+# In a short run nothing is left to a worker, so that a seed always gives the same graph.
+MERGES = ["pending_limit = 100000", "pending_limit = 0"]
+
+
+class Life:
+    """The table is items (id, seen, v). An id is a place in `vectors`."""
+
+    def __init__(self, choices: Choices, random: Random, is_long: bool, restart_command: list[str]) -> None:
+        self.choices, self.random, self.restart_command = choices, random, restart_command
+        self.vectors = random_vectors(choices, random, is_long)
+        self.values = self.vectors.values.copy()
+        self.is_live = np.zeros(len(self.values), bool)
+        self.arrived = 0
+        self.disturbed = np.empty(0, int)  # the rows that the last local event happened around
+        self.metric, self.operator, _ = choices.pick("metric", [d for d in FLOAT_DISTANCES if d[0] != "l1"])
+        self.options = [choices.pick("layout", LAYOUTS, plain=0.5), choices.pick("merges", MERGES + [""] * is_long)]
+        self.session = [*SESSION, "SET enable_seqscan = off", "SET enable_sort = off"]
+        self.session.append(f"SET hnsw.debug_lean_copy = {choices.pick('lean copy', [False, True])}")
+        self.target = choices.pick("target", [0, 0.9, 0.95, 0.99], plain=0.3) if is_long else 0
+        if is_long:
+            self.session += ["SET hnsw.measure_recall = on", f"SET hnsw.target_recall = {self.target}"]
+        self.built_with = choices.pick("share before the index", [0, 0.3, 0.9])
+        self.events = self.random_events()
+
+    def random_events(self) -> list[Callable[[], None]]:
+        events = [self.insert, self.update_vectors, self.update_often, self.delete_anywhere, self.delete_oldest]
+        events += [self.delete_region, self.vacuum, self.vacuum, self.restart, self.crash]
+        drawn = [events[i] for i in self.random.permutation(len(events))[:6]]
+        return [self.create, *[self.insert] * (self.built_with < 0.5), *drawn]
+
+    def connect(self) -> None:
+        self.connection = psycopg.connect(autocommit=True, prepare_threshold=None)
+        register_vector(self.connection)
+        self.run("; ".join(self.session))
+
+    def run(self, statement: str, *parameters: Any) -> list[Any]:
+        cursor = self.connection.execute(statement.encode(), parameters or None)
+        return cursor.fetchall() if cursor.description else []
+
+    def copy(self, table: str, ids: np.ndarray, values: np.ndarray) -> None:
+        with self.connection.cursor().copy(f"COPY {table} (id, v) FROM STDIN (FORMAT binary)".encode()) as copy:
+            copy.set_types(["int4", "vector"])
+            for row in zip(ids.tolist(), values, strict=True):
+                copy.write_row(row)
+
+    def sample(self, among: np.ndarray, count: int) -> np.ndarray:
+        return self.random.permutation(np.flatnonzero(among & self.values.any(axis=1)))[:count]
+
+    def distances(self, queries: np.ndarray) -> np.ndarray:
+        """In the operator's order, from each query to each id. They are infinite where a search must find no row."""
+        values = self.values.astype(float)
+        products, squares = queries @ values.T, np.einsum("ij,ij->i", values, values)
+        if self.metric == "cosine":
+            return np.where(self.is_live & (squares > 0), -products / np.sqrt(np.maximum(squares, 1e-30)), np.inf)
+        return np.where(self.is_live, squares - 2 * products if self.metric == "l2" else -products, np.inf)
+
+    def load(self, share: float) -> None:
+        """That share of the rows that have not arrived yet."""
+        ids = self.arrived + np.arange(int((len(self.values) - self.arrived) * share))
+        self.arrived += len(ids)
+        ids = ids[~self.vectors.is_query[ids]]
+        self.copy("items", ids, self.values[ids])
+        self.is_live[ids] = True
+
+    def merge(self) -> None:
+        self.run("SELECT hnsw_merge('items_v')")
+
+    def delete(self, ids: np.ndarray) -> None:
+        self.run("DELETE FROM items WHERE id = ANY (%s)", ids.tolist())
+        self.is_live[ids] = False
+
+    def create(self) -> None:
+        """The index on `seen` keeps updates from being HOT."""
+        self.run(f"""DROP TABLE IF EXISTS items, given;
+            CREATE TABLE items (id int PRIMARY KEY, seen int DEFAULT 0, v vector({self.values.shape[1]}));
+            CREATE INDEX ON items (seen);
+            CREATE UNLOGGED TABLE given (id int, v vector)""")
+        self.load(self.built_with)
+        options = ", ".join(filter(None, ["m = 16", *self.options]))
+        self.run(f"CREATE INDEX items_v ON items USING hnsw (v vector_{self.metric}_ops) WITH ({options})")
+        self.run("ANALYZE items")
+
+    def give(self, ids: np.ndarray, values: np.ndarray) -> None:
+        self.run("TRUNCATE given")
+        self.copy("given", ids, values)
+
+    def insert(self) -> None:
+        """The last rows stay pending, where the index allows that."""
+        for share in (0.2, 0.8):
+            self.load(share)
+            self.merge()
+        self.load(0.1)
+        self.run("ANALYZE items")
+
+    def update_vectors(self) -> None:
+        """Each row moves to the side of another one."""
+        ids = self.sample(self.is_live & ~self.vectors.is_outlier, self.is_live.sum() // 10)
+        self.values[ids] = 0.1 * self.values[ids] + 0.9 * self.values[np.roll(ids, 1)]
+        self.give(ids, self.values[ids])
+        self.run("UPDATE items SET v = given.v FROM given WHERE items.id = given.id")
+        self.merge()
+
+    def update_often(self) -> None:
+        self.disturbed = self.sample(self.is_live & ~self.vectors.is_outlier, 4)
+        update = f"UPDATE items SET seen = seen + 1 WHERE id = ANY (ARRAY{self.disturbed.tolist()})"
+        self.run(f"DO 'BEGIN FOR i IN 1..400 LOOP {update}; COMMIT; END LOOP; END'")
+        self.merge()
+
+    def delete_anywhere(self) -> None:
+        self.delete(np.flatnonzero(self.is_live & (self.random.random(len(self.values)) < 0.2)))
+
+    def delete_oldest(self) -> None:
+        self.delete(np.flatnonzero(self.is_live)[: self.is_live.sum() // 4])
+
+    def delete_region(self) -> None:
+        self.disturbed = self.sample(self.is_live & ~self.vectors.is_outlier, 2)
+        self.delete(np.argsort(self.distances(self.values[self.disturbed]), kind="stable")[:, :150].ravel())
+
+    def vacuum(self) -> None:
+        self.run("VACUUM (ANALYZE) items")
+
+    def restart(self, mode: str = "fast") -> None:
+        self.connection.close()
+        subprocess.run([*self.restart_command, f"--mode={mode}"], check=True)
+        self.connect()
+
+    def crash(self) -> None:
+        self.restart("immediate")

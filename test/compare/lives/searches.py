@@ -1,0 +1,106 @@
+"""Compares the searches at one stage of a life with exact ones."""
+
+import itertools
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+import numpy as np
+from life import Life
+
+DEFAULT_RECALL = 0.95
+# The mean of a sample may lie so many standard errors below the recall that is promised.
+CHANCE = 2
+LEAST_OF_WORST_TWENTIETH = 0.5
+LEAST_FOUND_ROWS, LEAST_FOUND_OUTLIERS = 0.98, 0.9
+
+Filter = tuple[str, np.ndarray | bool]  # a condition, and the ids that pass it
+
+
+@dataclass(frozen=True)
+class Figure:
+    name: str
+    value: float
+    least: float
+
+
+def answers(
+    life: Life, queries: np.ndarray, condition: str, k: int, runs: int
+) -> Iterator[tuple[str, list[list[int]]]]:
+    """A search marks the dead rows that it meets, so the next run takes another course."""
+    life.give(np.arange(len(queries)), queries)
+    nearest = f"SELECT id FROM items WHERE {condition} ORDER BY v {life.operator} given.v LIMIT {k}"
+    statement = f"SELECT ARRAY({nearest}) FROM given"
+    plan = str(life.run(f"EXPLAIN {statement}"))
+    assert "items_v" in plan, f"the search does not use the index: {plan}"
+    for run, use_copy in itertools.product(range(1, runs + 1), ("on", "off")):
+        life.run(f"SET hnsw.use_copy = {use_copy}")
+        yield f"copy {use_copy}, run {run}", [ids for (ids,) in life.run(statement)]
+    life.run("RESET hnsw.use_copy")
+
+
+def count_within(distances: np.ndarray, found: list[list[int]], bounds: np.ndarray) -> np.ndarray:
+    """For each query, how many of its rows are as near as its bound. So equal vectors stand for each other."""
+    counts = []
+    for row, ids, bound in zip(distances, found, bounds, strict=True):
+        assert len(set(ids)) == len(ids), f"a row came twice: {ids}"
+        assert np.isfinite(row[ids]).all(), f"a row is deleted or fails the filter: {ids}"
+        counts.append((row[ids] <= bound + 1e-6 * abs(bound)).sum())
+    return np.array(counts)
+
+
+def recall(life: Life, name: str, queries: np.ndarray, k: int = 10, where: Filter = ("true", True)) -> Iterator[Figure]:
+    condition, passes = where
+    distances = np.where(passes, life.distances(queries), np.inf)
+    k = min(k, np.isfinite(distances[0]).sum())
+    bounds = np.partition(distances, k - 1)[:, k - 1]
+    for way, found in answers(life, queries, condition, k, runs=2):
+        recalls = np.sort(count_within(distances, found, bounds) / k)
+        least = (life.target or DEFAULT_RECALL) - CHANCE * recalls.std() / np.sqrt(len(recalls))
+        worst = recalls[: max(len(recalls) // 20, 1)].mean()
+        yield Figure(f"{name}, LIMIT {k}, {way}: mean recall", recalls.mean(), least)
+        yield Figure(f"{name}, LIMIT {k}, {way}: worst twentieth", worst, LEAST_OF_WORST_TWENTIETH)
+
+
+def find_themselves(life: Life, name: str, ids: np.ndarray, least: float) -> Iterator[Figure]:
+    """By inner product, a longer vector may be nearer than the row itself. That counts too."""
+    distances = life.distances(life.values[ids])
+    own = distances[np.arange(len(ids)), ids]
+    for way, found in answers(life, life.values[ids], "true", 1, runs=1):
+        yield Figure(f"{name} that find themselves, {way}", count_within(distances, found, own).mean(), least)
+
+
+def random_filter(life: Life) -> Filter:
+    """The early rows may have topics of their own."""
+    ids, early = np.arange(len(life.values)), np.flatnonzero(life.is_live)[life.is_live.sum() // 3]
+    filters = [(f"id < {early}", ids < early), *((f"id % {n} = 0", ids % n == 0) for n in (2, 10, 50))]
+    return filters[life.random.integers(len(filters))]
+
+
+def unlike_rows(queries: np.ndarray) -> np.ndarray:
+    unlike = queries.copy()
+    unlike[:, 0] = 30 * np.linalg.norm(queries, axis=1)
+    return unlike
+
+
+def near_disturbance(life: Life, queries: np.ndarray) -> np.ndarray:
+    return life.values[np.resize(life.disturbed, len(queries))] * 0.8 + queries * 0.2
+
+
+def figures_of_stage(life: Life) -> Iterator[Figure]:
+    life.run("SELECT hnsw_prewarm('items_v')")
+    if life.target:  # the worker leaves small indexes alone, and may not have come yet
+        life.run("SELECT hnsw_measure('items_v') FROM hnsw_recall_stats('items_v') WHERE measured_at IS NULL OR stale")
+    live, places = np.flatnonzero(life.is_live), np.arange(len(life.values))
+    queries = life.values[life.sample(life.vectors.is_query & (live[0] <= places) & (places <= live[-1]), 100)]
+    few = queries[:40]
+    where = random_filter(life)
+    yield from recall(life, "queries like the rows", queries, life.random.choice([10, 10, 40]))
+    yield from recall(life, f"WHERE {where[0]}", few, where=where)
+    if life.metric != "l2":
+        yield from recall(life, "queries unlike the rows", unlike_rows(few))
+    if len(life.disturbed):
+        yield from recall(life, "queries near changed rows", near_disturbance(life, few))
+    is_outlier = life.vectors.is_outlier
+    yield from find_themselves(life, "rows", life.sample(life.is_live & ~is_outlier, 200), LEAST_FOUND_ROWS)
+    if len(outliers := life.sample(life.is_live & is_outlier, 100)) >= 30:
+        yield from find_themselves(life, "outliers", outliers, LEAST_FOUND_OUTLIERS)

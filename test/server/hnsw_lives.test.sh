@@ -1,0 +1,33 @@
+#!/usr/bin/env bash
+# hnsw_lives.test.sh: recall holds at every stage of a table's random life (test/compare/lives).
+# LIVES lists the seeds of the lives. In the long run they begin at SEED.
+. "$(dirname "$0")/../harness/tap.sh"
+. "$(dirname "$0")/../harness/clients.sh"
+
+export PYTHONDONTWRITEBYTECODE=1 OPENBLAS_NUM_THREADS=1
+
+# Embeds Debian's package descriptions with all-MiniLM-L6-v2, which comes from Hugging Face.
+embed_texts() {
+	HF_HOME=${HF_HOME:-$test_cache/models} HF_HUB_DISABLE_TELEMETRY=1 ORT_DISABLE_TELEMETRY=1 "$client_dir/bin/python" \
+		"$repo/bench/dense/texts.py" --rows 16000 --query-rows 1 --seed 1 --base base.fbin --queries queries.fbin
+}
+
+seeds="5 50 88 242" long=()
+if in_long_run "fresh lives, with large tables, real embeddings and targets of recall"; then
+	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)
+	if [ -z "${LIVES_EMBEDDINGS:-}" ]; then
+		python_client inference || skip_all "onnxruntime: $missing"
+		cached embeddings "$(declare -f embed_texts)" embed_texts || skip_all "embeddings: $missing"
+		export LIVES_EMBEDDINGS=$cached_dir/base.fbin
+	fi
+fi
+read -ra lives <<<"${LIVES:-$seeds}"
+
+python_client python || skip_all "psycopg: $missing"
+server_start lives fsync=off
+sql "CREATE EXTENSION vecext"
+export PYTHONPATH=$repo/test/compare/postgres:$repo/test/e2e/python
+adopt lives "$client_dir/bin/python" "$repo/test/compare/lives/lives.py" --seeds "${lives[@]}" "${long[@]}" \
+	--restart "$harness/server.sh" as "$tap_work/lives" "$STAGE_BIN/pg_ctl" restart --silent --timeout=300 \
+	--pgdata="$(server_data lives)" --log="$(server_log lives)"
+done_testing
