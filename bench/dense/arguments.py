@@ -1,4 +1,4 @@
-"""The command line that measure_dense of bench/scenarios/dense.sh gives to its scripts."""
+"""The command lines that measure_dense of bench/scenarios/dense.sh and embed of bench/harness/data.sh give."""
 
 import argparse
 from collections.abc import Callable
@@ -20,3 +20,13 @@ def read_arguments(description: str | None, own: OptionTypes) -> tuple[Matrix, M
     if options.metric == "cosine":  # the ground truth and some peers go by Euclidean distance
         base, queries = normalized(base), normalized(queries)
     return base, queries, options
+
+
+def read_set_arguments(description: str | None) -> argparse.Namespace:
+    """Returns the options of a script that writes a set."""
+    parser = argparse.ArgumentParser(description=description)
+    for option in ("--rows", "--query-rows", "--seed"):
+        parser.add_argument(option, type=int, required=True)
+    for option in ("--base", "--queries"):
+        parser.add_argument(option, type=Path, required=True)
+    return parser.parse_args()

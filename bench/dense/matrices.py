@@ -30,7 +30,9 @@ def read_truth(path: Path, k: int = 10) -> Ids:
 
 
 def write_matrix(path: Path, matrix: Matrix) -> None:
-    path.write_bytes(np.array(matrix.shape, np.int32).tobytes() + matrix.tobytes())
+    with path.open("wb") as file:
+        np.array(matrix.shape, np.int32).tofile(file)
+        matrix.tofile(file)
 
 
 def normalized(matrix: Matrix) -> Matrix:

@@ -3,12 +3,11 @@
 The descriptions come from apt's package lists, and the model (Apache 2.0) from Hugging Face.
 """
 
-import argparse
 import subprocess
-from pathlib import Path
 
 import numpy as np
 import onnxruntime
+from arguments import read_set_arguments
 from huggingface_hub import hf_hub_download
 from matrices import Matrix, write_matrix
 from tokenizers import Tokenizer
@@ -44,12 +43,7 @@ def embed(texts: list[str]) -> Matrix:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    for option in ("--rows", "--query-rows", "--seed"):
-        parser.add_argument(option, type=int, required=True)
-    for option in ("--base", "--queries"):
-        parser.add_argument(option, type=Path, required=True)
-    options = parser.parse_args()
+    options = read_set_arguments(__doc__)
     vectors = embed(descriptions(options.query_rows + options.rows, options.seed))
     write_matrix(options.queries, vectors[: options.query_rows])
     write_matrix(options.base, vectors[options.query_rows :])

@@ -7,6 +7,7 @@ use_set() { # SET [ROWS]
 	case $SET in
 	c128) METRIC=l2 ROWS=1000000 ;;
 	text384) ROWS=50000 ;;
+	pooled768) ROWS=100000 ;;
 	esac
 	ROWS=${N:-${2:-$ROWS}}
 	BASE=$(file_of "$ROWS" base.fbin)
@@ -25,11 +26,17 @@ make_vectors() {
 	if [ -e "$BASE" ] && [ -e "$QUERY_FILE" ]; then
 		return
 	elif [ "$SET" = text384 ]; then
-		python bench/dense/texts.py --base "$BASE" --queries "$QUERY_FILE" --rows "$ROWS" --query-rows "$QUERIES" --seed "$SEED" >&2
+		embed texts.py
+	elif [ "$SET" = pooled768 ]; then
+		embed pooled.py
 	else
 		generate "$BASE" base 0 "$ROWS"
 		generate "$QUERY_FILE" queries 0 "$QUERIES"
 	fi
+}
+
+embed() { # SCRIPT
+	python "bench/dense/$1" --base "$BASE" --queries "$QUERY_FILE" --rows "$ROWS" --query-rows "$QUERIES" --seed "$SEED" >&2
 }
 
 make_truth() { # --base FILE...

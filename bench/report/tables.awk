@@ -22,7 +22,7 @@ BEGIN {
 		seen_system[$1] = 1
 		systems[++system_count] = $1
 	}
-	if (match($2, /ef [0-9]+: /))
+	if (match($2, /ef ([0-9]+|exact): /))
 		add_point($1, substr($2, 1, RSTART - 1), substr($2, RSTART, RLENGTH - 2), substr($2, RSTART + RLENGTH), $3, $4)
 	else
 		add_measure($1, $2, $3, $4)

@@ -3,6 +3,7 @@
 
 ## pgvector-SET      CPU time of builds, searches, filtered searches and inserts beside pgvector
 ## pgvector-text384  the same on 50,000 real embeddings
+## pgvector-pooled768 the same on 100,000 hard ones
 scenario_pgvector() {
 	has_pgvector || fail "pgvector-SET needs pgvector (PGVECTOR or PGVECTOR_SERVER), and at most 2,000 dimensions"
 	start_server
@@ -19,6 +20,7 @@ scenario_join() {
 ## copy-SET          the packed copy beside pages, SymphonyQG and Qdrant's engine: searches, filters, a writer
 ##                     BESIDE="core symphonyqg qdrant compact"; above 100,000 rows the default is the first two
 ## copy-text384      the same on 50,000 real embeddings
+## copy-pooled768    the same on 100,000 hard ones
 scenario_copy() {
 	[[ $BESIDE != auto && $BESIDE != *core* ]] || build_programs vecext-bench-core
 	start_server
@@ -29,6 +31,7 @@ scenario_copy() {
 ## life-SET          one index with default settings: size, searches, filters, VACUUM of a tenth, inserts
 ##                     SERVER_BEFORE=conninfo adds a running server with another build, whose table items it replaces
 ## life-text384      the same on 50,000 real embeddings
+## life-pooled768    the same on 100,000 hard ones
 scenario_life() {
 	start_server
 	measure_dense life.py --index "$(index_options vecext)" --before "${SERVER_BEFORE:-}"
@@ -37,10 +40,20 @@ scenario_life() {
 ## build-SET         CREATE INDEX with one thread, two, 64 MB and a tenth of the rows; searches and merges afterwards
 ##                     beside pgvector if there is one, and SERVER_BEFORE as for life-SET
 ## build-text384     the same on 50,000 real embeddings
+## build-pooled768   the same on 100,000 hard ones
 scenario_build() {
 	start_server
 	measure_dense builds.py --graph "$(graph_options)" --before "${SERVER_BEFORE:-}" \
 		--pgvector "$(! has_pgvector || connection_of pgvector)"
+}
+
+## recall-SET        the default and hnsw.target_recall: recall, and CPU time beside the best ef_search
+##                     VARIANTS="copy pages" TARGETS="default 0.9 0.95 0.99" ONLY="cpu limits filters hnsw_recall"
+## recall-text384    the same on 50,000 real embeddings
+## recall-pooled768  the same on 100,000 hard ones
+scenario_recall() {
+	start_server
+	measure_dense target_recall.py --index "$(index_options vecext)" --graphs "$VARIANTS" --targets "$TARGETS" --parts "$ONLY"
 }
 
 ## statements        the random SQL of test/compare/postgres that an index slows down most; N=3600 statements
