@@ -23,7 +23,7 @@ from bench.report.records import record, say
 GRAPHS = ("copy", "pages")
 PARTS = ("cpu", "limits", "filters", "hnsw_recall")
 DEFAULT_TARGET = 0.95
-EFS = sorted({round(1000 / 1.07**step) for step in range(100)})
+EFS = sorted({round(1000 / 1.07**step) for step in range(69)})  # down to the LIMIT of 10
 TIMED_QUERIES, EXACT_QUERIES = 250, 10
 MOST_TIES = 5
 FEWEST_ROWS = 1000  # ten of them pass the narrowest filter

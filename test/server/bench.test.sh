@@ -75,6 +75,12 @@ for kind in independent "near the query" "far from it"; do
 	reports filter-c128 "$kind, 10 %: recall@10" 1 "vecext, bitmap and sort"
 done
 reports join-c128 "join keeps 50 %: recall@10" 0.9
+ok "targets are measured" run VARIANTS= ONLY= TARGETS='default 0.9 1' recall-c128
+reports recall-c128 "copy, default: hnsw_recall" 0.9
+for measure in recall@{1,10,100} "recall, "{10,1}" % match"; do
+	reports recall-c128 "pages, 1.0, ef exact: $measure" 1
+done
+reports recall-c128 "largest CPU : by hand, with a target" 0.1
 if in_long_run "the scenarios that only combine the commands above"; then
 	ok "the other scenarios run" run {examples,pages,scarce,pending,insert,merge,memory,quantization,smallest}-c128 scan
 	reports examples-c128 "ef 200: discover: recall@10" 0.5
