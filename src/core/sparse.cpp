@@ -12,11 +12,18 @@
 #include "vecext/sparse.h"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <cstring>
 
 namespace vecext {
 namespace {
+
+/* GCC turns a conditional expression of floats into a branch. */
+float value_or_zero(bool counts, float value) noexcept
+{
+	return std::bit_cast<float>(std::bit_cast<uint32_t>(value) & -static_cast<uint32_t>(counts));
+}
 
 /* Sum of term(a[i] - b[i]) over the union of the index sets. */
 template <class Term>
@@ -27,8 +34,8 @@ float sum_over_union(const uint32_t *ia, const float *va, size_t na, const uint3
 	size_t i = 0, j = 0;
 	while (i < na && j < nb) {
 		const uint32_t left = ia[i], right = ib[j];
-		const float a = left <= right ? va[i] : 0.0f;
-		const float b = right <= left ? vb[j] : 0.0f;
+		const float a = value_or_zero(left <= right, va[i]);
+		const float b = value_or_zero(right <= left, vb[j]);
 		sum += term(a - b);
 		i += left <= right;
 		j += right <= left;
