@@ -40,6 +40,7 @@ extern "C" {
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/value_pages.h"
 #include "hnsw/recall/schedule.h"
+#include "hnsw/write/graph_review.h"
 #include "hnsw/write/insert_loaded.h"
 #include "pg/core_threads.h"
 #include "pg/error.h"
@@ -108,6 +109,7 @@ void report_blocks(BlockNumber done)
 void fill_meta(Page page, const IndexFormat &format, const NodeCodeState &codes)
 {
 	init_page(page, PageKind::kMeta);
+	page_opaque(page)->next = kReviewed;
 	MetaPage *meta = meta_page(page);
 	memset(static_cast<void *>(meta), 0, sizeof *meta);
 	meta->format = format;

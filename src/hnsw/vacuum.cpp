@@ -19,6 +19,8 @@
  * read earlier: it skips the first and takes the second for what it is, a live
  * node (PageGraph::visit). So VACUUM waits for nobody. A crash or cancel between
  * the passes leaves deleted nodes, which the next VACUUM finds in pass 1.
+ *
+ * The cleanup merges the pending rows, and reviews a graph of an older version (graph_review.h).
  */
 #include "hnsw/access_method.h"
 
@@ -37,6 +39,7 @@ extern "C" {
 #include "hnsw/copy/refresh.h"
 #include "hnsw/write/connect.h"
 #include "hnsw/write/graph_repair.h"
+#include "hnsw/write/graph_review.h"
 #include "hnsw/pages/id_set.h"
 #include "hnsw/write/merge.h"
 #include "hnsw/pages/node_records.h"
@@ -578,6 +581,8 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 	LockPage(index, kVacuumLock, ExclusiveLock);
 	merge_pending(index, PG_UINT64_MAX);
 	UnlockPage(index, kVacuumLock, ExclusiveLock);
+	begin_phase(index, VacuumPhase::kRepair, 0);
+	review_graph(index, info->strategy);
 	end_phases();
 	stats->num_pages = RelationGetNumberOfBlocks(index);
 	IndexFreeSpaceMapVacuum(index);

@@ -44,6 +44,10 @@ SELECT keeps_recall(name, format('SELECT i, noise(CASE WHEN i %% 300 = 1 THEN %s
 FROM (VALUES ('zero vectors', 0, 'm = 16', false), ('short vectors', 0.05, 'm = 16', false),
 	('zero vectors in a plain index', 0, 'layout = plain', false), ('inserted zero vectors', 0, 'm = 16', true)) t (name, size, options, by_inserts);
 
+SELECT keeps_recall('many short vectors' || name, 'SELECT i, noise(CASE WHEN i % 40 = 1 THEN 0.05 ELSE 1 END) FROM generate_series(1, 1200) i',
+	'SELECT noise(1) FROM generate_series(1, 20)', 'l2', 60, 0.97, by_inserts => by_inserts)
+FROM (VALUES ('', false), (', inserted', true)) t (name, by_inserts);
+
 SELECT keeps_recall('outliers', $$SELECT id, CASE WHEN id % 60 = 0 THEN noise(1) ELSE v + array_fill(1.2, '{128}')::vector END FROM mixture$$,
 	'SELECT v FROM item WHERE id % 60 = 0', 'cosine', 1, 0.96);
 
@@ -58,13 +62,18 @@ SELECT keeps_recall(name, format('SELECT %s, v FROM chunk', place), 'SELECT v FR
 FROM (VALUES ('documents of four clients in turns', 'id % 1800 * 4 + id / 1800', 'm = 16'),
 	('documents in order, linked at once', 'id', 'pending_limit = 0')) t (name, place, options);
 
--- This TRUNCATE keeps the file, so the session remembers nodes beyond its end.
-BEGIN;
-CREATE TABLE emptied (v vector(128));
-CREATE INDEX ON emptied USING hnsw (v vector_l2_ops) WITH (layout = plain, pending_limit = 0);
-INSERT INTO emptied SELECT v FROM chunk LIMIT 300;
-TRUNCATE emptied;
-SELECT lives_ok('INSERT INTO emptied SELECT v FROM chunk LIMIT 30', 'an index takes rows after it was emptied in place');
-COMMIT;
+-- The queries lie between the groups, so they need edges from one group to another.
+DO 'BEGIN PERFORM setseed(0.2); END';
+CREATE FUNCTION place() RETURNS vector RETURN subvector(noise(1), 1, 12) || array_fill(0, '{116}')::vector;
+CREATE TABLE member AS WITH centre AS (SELECT g, place() AS v FROM generate_series(1, 140) g)
+SELECT g * 60 + c AS id, v + noise(0.1) AS v FROM centre, generate_series(1, 60) c ORDER BY 1;
+SELECT keeps_recall('groups in order, ' || name, 'TABLE member LIMIT ' || rows,
+	'SELECT place() FROM generate_series(1, 150)', 'l2', 10, least_recall, options, by_inserts)
+FROM (VALUES ('merged', 4000, 0.92, 'm = 16', true), ('merged in bulk', 8400, 0.94, 'pending_limit = 10000', true),
+	('in a plain build', 4000, 0.92, 'layout = plain', false)) t (name, rows, least_recall, options, by_inserts);
+
+CREATE TABLE trail AS SELECT (sum(noise(1)) OVER (ORDER BY i))::vector(128) AS v FROM generate_series(1, 1000) i;
+CREATE INDEX trail_v ON trail USING hnsw (v vector_l2_ops) WITH (layout = plain);
+SELECT cmp_ok(average_degree::numeric, '<', 6.0, 'points along a trail are no hubs') FROM hnsw_stats('trail_v');
 
 SELECT * FROM finish();

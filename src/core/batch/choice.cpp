@@ -180,21 +180,23 @@ size_t Choice::select(uint32_t row, std::span<NearRow> list, size_t limit, std::
 {
 	scratch.resize(list.size());
 	const float own_weight = rows_.tail(row).weight;
+	const bool may_have_hubs = hnsw::are_equally_far(list);
 	size_t left = list.size();
 	for (size_t taken = 1; taken < std::min(left, limit); taken++) {
 		const uint32_t shield = list[taken - 1].row;
 		const float weight = rows_.tail(shield).weight;
 		const std::span<const NearRow> rest = list.subspan(taken, left - taken);
 		rows_.measure(shield, kGraphMetric, rest, scratch.data());
-		size_t shielded = 0;
-		for (size_t i = 0; i < rest.size(); i++)
-			shielded += scratch[i] * weight < rest[i].distance * own_weight;
-		if (hnsw::is_hub(shielded, rest.size(), taken, limit))
-			continue;
+		const auto shade = [&](size_t i) { return hnsw::shade_of(scratch[i] * weight, rest[i].distance * own_weight); };
+		hnsw::ShadeCounts counts;
+		for (size_t i = 0; may_have_hubs && i < rest.size(); i++)
+			counts.add(shade(i));
+		const hnsw::Shade deepest = counts.deepest_kept(taken, limit);
 		left = taken;
 		for (size_t i = 0; i < rest.size(); i++) {
-			const NearRow candidate = list[left] = rest[i];
-			left += !(scratch[i] * weight < candidate.distance * own_weight);
+			const bool stays = shade(i) <= deepest;
+			list[left] = rest[i];
+			left += stays;
 		}
 	}
 	return std::min(left, limit);

@@ -41,6 +41,7 @@ Linker::Linker(GraphState &state) : state_(state), beam_(beam_of(state.options, 
 	query_.distance = state.distance;
 	search_.init(arena, ef, layout);
 	found_.init(arena, ef * 4);
+	candidates_.init(arena, ef * 2);
 	kept_.init(arena, LayerSearch::kMaxSlots);
 	back_edges_.init(arena, LayerSearch::kMaxSlots);
 	neighbours_.init(arena, LayerSearch::kMaxSlots + 1);
@@ -56,7 +57,7 @@ Linker::Linker(GraphState &state) : state_(state), beam_(beam_of(state.options, 
 size_t Linker::memory_needed(const BuildOptions &options, const NodeLayout &layout) noexcept
 {
 	const size_t ef = beam_of(options, layout);
-	const size_t searching = ef * (4 * sizeof(Candidate) + 2 * 32 * sizeof(uint64_t) + 32) + 16384 + sizeof(AskedParts);
+	const size_t searching = ef * (6 * sizeof(Candidate) + 2 * 32 * sizeof(uint64_t) + 32) + 16384 + sizeof(AskedParts);
 	const size_t coding = (4 + size_t{CodeQuery::kMaxPlanes} / 8) * layout.padded * sizeof(float) +
 						  words_per_code(layout) * sizeof(uint64_t) * (2 * options.m + 1);
 	return searching + (layout.coded() ? coding : 0);
@@ -113,16 +114,27 @@ void Linker::link_below(EntryPoint entry, uint32_t id, int level, uint32_t near)
 	back_edges_.clear();
 	back_codes_.clear();
 	uint32_t from = entry.id;
-	for (int l = entry.level; l > level; l--)
-		from = state_.levels[l].record(search_upper(l, from)).header().down;
+	uint32_t way_down[kMaxLevel + 1];
+	for (int l = entry.level; l > level; l--) {
+		way_down[l] = search_upper(l, from);
+		from = state_.levels[l].record(way_down[l]).header().down;
+	}
 
 	if (near != kNoNode &&
 		state_.distance(query_.value, state_.value(0, near)) < state_.distance(query_.value, state_.value(level, from)))
 		from = state_.ascend_to(level, near);
 	uint32_t record = state_.ascend_to(level, id);
+	candidates_.clear();
 	for (int l = level; l >= 0; l--) {
 		search(l, from, beam_);
 		const uint32_t nearest = found_[0].id;
+		for (Candidate &above : candidates_)
+			above.id = state_.levels[l + 1].record(above.id).header().down;
+		add_candidates(l, l);
+		for (int last = l; l == level && last < entry.level && found_is_one_sided(last); last++) {
+			search(last + 1, way_down[last + 1], beam_);
+			add_candidates(last + 1, l);
+		}
 		select(l);
 		write_edges(l, record);
 		if (l > 0) {
@@ -169,17 +181,37 @@ void Linker::search(int level, uint32_t entry, uint32_t ef)
 		found_.resize(ef);
 }
 
-/* Reduces found_ to the neighbours that the point gets. */
+bool Linker::found_is_one_sided(int level) const
+{
+	return is_one_sided(state_.distance, query_.value, std::span(found_.begin(), found_.size()),
+						[&](const Candidate &node) { return state_.value(level, node.id); });
+}
+
+/* Adds the nodes of found_, which are records of `found_level`, to the candidates for `level`. */
+void Linker::add_candidates(int found_level, int level)
+{
+	const uint32_t known = candidates_.size();
+	for (Candidate node : found_) {
+		for (int l = found_level; l > level; l--)
+			node.id = state_.levels[l].record(node.id).header().down;
+		if (std::ranges::count(std::span(candidates_.begin(), known), node.id, &Candidate::id) == 0)
+			candidates_.push_back(node);
+	}
+	if (known > 0)
+		std::sort(candidates_.begin(), candidates_.end(), nearer);
+}
+
+/* Sets found_ to the candidates that become the point's neighbours. */
 void Linker::select(int level)
 {
-	kept_.resize(found_.size());
+	kept_.resize(candidates_.size());
 	const uint32_t limit = neighbours_at_first(*state_.levels[level].layout, static_cast<uint32_t>(state_.options.m));
 	const uint32_t count =
-		select_neighbours(state_.distance, query_.value, found_.begin(), found_.size(), limit, kept_.begin(),
-						  [&](uint32_t i) { return state_.value(level, found_[i].id); });
-	for (uint32_t i = 0; i < count; i++)
-		found_[i] = found_[kept_[i]];
+		select_neighbours(state_.distance, query_.value, candidates_.begin(), candidates_.size(), limit, kept_.begin(),
+						  [&](uint32_t i) { return state_.value(level, candidates_[i].id); });
 	found_.resize(count);
+	for (uint32_t i = 0; i < count; i++)
+		found_[i] = candidates_[kept_[i]];
 }
 
 /* Writes the point's edges to found_ and notes those in the other direction. */
@@ -267,8 +299,10 @@ int Linker::make_slot(const BackEdge &edge, NodeRecord record)
 	neighbours_.push_back({edge.length, count});
 	std::sort(neighbours_.begin(), neighbours_.end(), nearer);
 	kept_.resize(count + 1);
+	/* A hub's neighbours do not shield each other. Without free slots, each new edge would repeat this choice. */
+	const uint32_t limit = count - count / 8;
 	const uint32_t taken =
-		select_neighbours(state_.distance, state_.value(edge.level, edge.from), neighbours_.begin(), count + 1, count,
+		select_neighbours(state_.distance, state_.value(edge.level, edge.from), neighbours_.begin(), count + 1, limit,
 						  kept_.begin(), [&](uint32_t i) {
 							  const uint32_t slot = neighbours_[i].id;
 							  return slot == count ? query_.value : state_.value(edge.level, record.ids()[slot]);

@@ -62,6 +62,8 @@ private:
 	void link_below(EntryPoint entry, uint32_t id, int level, uint32_t near);
 	uint32_t search_upper(int level, uint32_t entry);
 	void search(int level, uint32_t entry, uint32_t ef);
+	bool found_is_one_sided(int level) const;
+	void add_candidates(int found_level, int level);
 	void select(int level);
 	void write_edges(int level, uint32_t id);
 	void write_back_edge(const BackEdge &edge);
@@ -76,7 +78,8 @@ private:
 	SearchQuery query_;
 	LayerSearch search_;
 	ProjectedValue point_;
-	ArenaVector<Candidate> found_; /* of the search last run, then what was selected */
+	ArenaVector<Candidate> found_;      /* of the search last run, then what was selected */
+	ArenaVector<Candidate> candidates_; /* of this level and the higher ones, nearest first */
 	ArenaVector<uint32_t> kept_;
 	ArenaVector<Candidate> neighbours_; /* of a full record */
 	ArenaVector<BackEdge> back_edges_;

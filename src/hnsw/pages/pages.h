@@ -48,7 +48,7 @@ constexpr BlockNumber kReadAhead = 64;
 enum class PageKind : uint16 { kMeta = 1, kNode = 2, kUpper = 3, kValue = 4, kPending = 5, kFree = 6 };
 
 struct PageOpaque {
-	BlockNumber next; /* node, upper: next page with a free slot; pending: next of the chain */
+	BlockNumber next; /* node, upper: next page with a free slot; pending: next of the chain; meta: graph_review.h */
 	PageKind kind;
 	uint16 slots_used;   /* node, upper: slots that are not free */
 	uint32 in_free_list; /* node, upper: 1 while linked in the metapage's free list */

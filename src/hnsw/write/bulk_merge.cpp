@@ -23,6 +23,39 @@ struct {
 	uint64 first, end;
 } last_attempt;
 
+/* Picks the rows that are inserted as usual. Only they get edges beyond the nearest groups, so it picks more while
+ * rows arrive group by group. */
+class RowSample {
+public:
+	bool takes(int level)
+	{
+		constexpr uint32 kStepInGroups = 8;
+		row_++;
+		const bool taken = level > 0 || (row_ < grouped_until_ && row_ - last_taken_ >= kStepInGroups);
+		if (taken)
+			last_taken_ = row_;
+		return taken;
+	}
+
+	/* In a group, a new node's first edge often leads to the node that was inserted just before it. */
+	void look_for_groups(NeighbourSearch &search, std::span<const PendingEntry> entries)
+	{
+		constexpr uint32 kRowsPerSign = 256;
+		uint32 ids[LayerSearch::kMaxSlots];
+		for (const PendingEntry &entry : entries) {
+			if (entry.state != PendingState::kMerged)
+				continue;
+			if (search.copy_ids(entry.node, ids) > 0 && ids[0] == last_node_)
+				grouped_until_ = row_ + kRowsPerSign;
+			last_node_ = entry.node;
+		}
+	}
+
+private:
+	uint32 row_ = 0, last_taken_ = 0, grouped_until_ = 0;
+	uint32 last_node_ = kNoNode;
+};
+
 class BulkMerge {
 public:
 	BulkMerge(Merge &merge, bool gives_way) : merge_(merge), giving_way_(gives_way ? merge.index : nullptr)
@@ -33,7 +66,7 @@ public:
 
 	void run(BlockNumber head, uint64 end)
 	{
-		if (!insert_upper_rows(head, end))
+		if (!insert_sample(head, end))
 			return;
 		PAUSE_POINT("plan");
 		plan_ = MergePlan::make(merge_.writer.graph(), entries_, giving_way_);
@@ -47,10 +80,11 @@ public:
 
 private:
 	/* Also lists the other rows. False if they should get no plan. */
-	bool insert_upper_rows(BlockNumber head, uint64 end)
+	bool insert_sample(BlockNumber head, uint64 end)
 	{
 		const IndexFormat &format = merge_.handle->format;
 		PendingCopy &page = merge_.page;
+		RowSample sample;
 		for (BlockNumber block = head;
 			 block != InvalidBlockNumber && copy_pending_page(format, merge_.index, block, &page) &&
 			 page.header.first_number < end;
@@ -63,7 +97,7 @@ private:
 			for (uint32 i = 0; i < page.count && page.header.first_number + i < end; i++) {
 				if (!is_waiting(entries[i]))
 					continue;
-				if (level_of_row(entries[i].row, format.m) > 0) {
+				if (sample.takes(level_of_row(entries[i].row, format.m))) {
 					merge_entry(merge_, block, page, i);
 				} else {
 					entries_.push_back(entries[i]);
@@ -71,6 +105,8 @@ private:
 				}
 			}
 			mark_merged(merge_, block, page.count);
+			if (copy_pending_page(format, merge_.index, block, &page))
+				sample.look_for_groups(merge_.writer.search(), {page.entries, page.count});
 		}
 		/* After an UPDATE of other columns, most rows only join their old nodes. */
 		return 2 * merge_.new_nodes >= merge_.merged;

@@ -1,7 +1,7 @@
 /*
  * bulk_merge.h: merges a backlog that is large beside the graph, with the neighbours that a build would choose.
  *
- *   1. The rows above level 0 are inserted as usual. They are a sample of all, and make the long edges.
+ *   1. A sample is inserted as usual, and makes the long edges. It includes all rows above level 0.
  *   2. A plan chooses the neighbours of the others (merge_plan.h).
  *   3. Slice by slice, their records are placed, the edges to them are written (back_edges.h), and their pages
  *      leave the chain. Rows without a plan are inserted as usual then.

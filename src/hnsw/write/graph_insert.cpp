@@ -6,7 +6,7 @@
 
 #include "hnsw/copy/refresh.h"
 #include "hnsw/pages/value_pages.h"
-#include "hnsw/write/recent_nodes.h"
+#include "hnsw/write/far_candidates.h"
 #include "hnsw/write/twins.h"
 #include "pg/injection.h"
 
@@ -69,9 +69,6 @@ void find_near_nodes(Insertion &insertion, const Shortlist *shortlist, Precision
 	if (!insertion.shortlisted && search.is_rough())
 		ground.met = search.search_ground(&ground.nodes);
 	search_levels(insertion);
-	const std::span<FoundNode> all = add_recent_region(search, {ground.nodes, ground.met});
-	ground.nodes = all.data();
-	ground.met = all.size();
 }
 
 /* A node with the row's value, or kNoNode. A deleted one has no rows, and takes none. */
@@ -86,9 +83,25 @@ uint32 equal_node(const Insertion &insertion)
 	return kNoNode;
 }
 
+/* The maker of a shortlist has widened it already. */
+void add_far_candidates(Insertion &insertion, int level)
+{
+	LevelNodes &near = insertion.near[level];
+	std::span<FoundNode> all(near.nodes, near.met);
+	if (level < insertion.linked) {
+		const LevelNodes &above = insertion.near[level + 1];
+		all = add_from_above(insertion.search(), level, all, {above.nodes, above.met});
+	} else if (level > 0 || !insertion.shortlisted) {
+		all = widen_if_one_sided(insertion.search(), level, all);
+	}
+	near.nodes = all.data();
+	near.met = all.size();
+}
+
 void choose_neighbours(Insertion &insertion)
 {
 	for (int level = insertion.linked; level >= 0; level--) {
+		add_far_candidates(insertion, level);
 		LevelNodes &near = insertion.near[level];
 		near.chosen = insertion.search().choose_neighbours(near.nodes, near.met, level, kNoNode);
 		/* For the edges in both directions. */
@@ -233,7 +246,6 @@ InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue 
 		set_entry_point(writer.graph().index(), highest, level);
 	if (writer.search().is_rough()) /* helpers that begin after this row must find it in the copy */
 		refresh_copy(writer.graph());
-	note_recent_node(writer.graph().index(), insertion.node);
 	return {Inserted::kAsNode, insertion.node};
 }
 

@@ -3,6 +3,7 @@
  */
 #include "hnsw/write/shortlist.h"
 
+#include "hnsw/write/far_candidates.h"
 #include "hnsw/write/pending_copy.h"
 
 namespace vecext::hnsw {
@@ -31,10 +32,11 @@ void make_shortlist(NeighbourSearch &search, const PendingEntry &entry, Shortlis
 		return;
 	if (met == search.candidates())
 		shortlist->reach = nodes[met - 1].distance;
-	const uint32 chosen = search.choose_neighbours(nodes, met, 0, kNoNode);
-	for (uint32 i = 0; i < met && shortlist->count < Shortlist::kMostFound; i++)
-		if (i < chosen || search.has_same_value(nodes[i]))
-			shortlist->add(nodes[i].id);
+	const std::span<FoundNode> all = widen_if_one_sided(search, 0, {nodes, met});
+	const uint32 chosen = search.choose_neighbours(all.data(), all.size(), 0, kNoNode);
+	for (uint32 i = 0; i < all.size() && shortlist->count < Shortlist::kMostFound; i++)
+		if (i < chosen || search.has_same_value(all[i]))
+			shortlist->add(all[i].id);
 }
 
 uint32 load_shortlist(NeighbourSearch &search, const Shortlist &shortlist, FoundNode **found)
