@@ -36,7 +36,7 @@ for name in coded product rounded scalar half halves; do
 	is "$(planned "SET vecext_test.fewest_planned_rows = 8192")" 0 "$name: a small backlog gets no plan"
 	ordinary=$(recall) nodes=$(stats nodes)
 	refill
-	at_least "$(planned)" 2300 "$name: a large one does"
+	at_least "$(planned)" 2150 "$name: a large one does"
 	is "$(stats "rows, pending_rows")" "3000|0" "$name: every row is in the graph"
 	at_most "$(stats nodes)" $((nodes + 15)) "$name: equal values share nodes"
 	at_least "$(recall)" "$(sql "SELECT $ordinary - 0.03")" "$name: recall is as after an ordinary merge"

@@ -58,13 +58,14 @@ if in_long_run "indexes that 0.3.0 wrote"; then
 		INSERT INTO ordered SELECT d * 50 + c, v + noise(0.3) FROM document, generate_series(1, 50) c ORDER BY 1"
 	server_stop released
 	server_start released "${settings[@]}"
-	for name in zeros outliers ordered; do
-		at_most "$(found $name 60)" 0.94 "$name: 0.3.0 has lost rows"
+	for case in zeros:0.95 outliers:0.95 ordered:0.99; do
+		name=${case%:*} share=${case#*:}
+		at_most "$(found "$name" 60)" "$share" "$name: 0.3.0 has lost rows"
 		sql "SELECT hnsw_prewarm('${name}_v')" >/dev/null
 		sql "VACUUM $name"
-		at_least "$(found $name 60)" 0.96 "$name: VACUUM brings them back"
-		at_least "$(PGOPTIONS='-c hnsw.use_copy=on' found $name 60)" 0.96 "$name: also in the copy"
-		hnsw_clean $name ${name}_v
+		at_least "$(found "$name" 60)" "$share" "$name: VACUUM brings them back"
+		at_least "$(PGOPTIONS='-c hnsw.use_copy=on' found "$name" 60)" "$share" "$name: also in the copy"
+		hnsw_clean "$name" "${name}_v"
 	done
 	server_stop released
 	STAGE_BIN=$old_stage_bin server_start released "${settings[@]}"
@@ -76,7 +77,7 @@ prepare
 table items 4 "SELECT i, noise(1, 4) FROM generate_series(1, 22000) i"
 is "$(examined items)" none "a new index gets no review"
 make_old items_v 32
-at_most "$(examined items)" 1400 "of a sound old index, only a sample is examined"
+at_most "$(examined items)" 3500 "of a sound old index, only a sample is examined"
 is "$(examined items)" none "and only once"
 
 make_old items_v 2

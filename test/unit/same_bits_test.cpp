@@ -171,7 +171,7 @@ void add_built_graph(std::mt19937 &random, Metric metric, int code_bits, BitsChe
 
 TEST(SameBits, RecordsOfAGraph)
 {
-	expect_in_all_sets(0xc9e8b71fd6c7b3f3U, [](std::mt19937 &random, BitsChecksum &sum) {
+	expect_in_all_sets(0xdd732df4dff8c4d8U, [](std::mt19937 &random, BitsChecksum &sum) {
 		add_built_graph(random, Metric::kL2, 1, sum);
 		add_built_graph(random, Metric::kCosine, 2, sum);
 		add_built_graph(random, Metric::kInnerProduct, 0, sum);

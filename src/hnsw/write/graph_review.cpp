@@ -19,8 +19,12 @@ namespace vecext::hnsw {
 
 namespace {
 
+/* A node with at most so many edges is always linked again. A hub may have shielded all its candidates. */
+constexpr uint32 kEdgesBehindHub = 2;
+
 struct Review {
 	BlockNumber next, end;
+	uint64 sample_step = 1;
 	uint64 suspects = 0, examined = 0, lost = 0;
 	uint64 alert = 0; /* so many of the next suspects are linked again */
 };
@@ -56,7 +60,7 @@ void add_chosen_edges(EdgeWriter &writer, uint32 id, std::span<FoundNode> found)
 }
 
 /* A node is *lost* if a search for its own value misses it. The nodes that follow it probably lack edges too. */
-void examine_node(Review &review, EdgeWriter &writer, uint32 id)
+void examine_node(Review &review, EdgeWriter &writer, uint32 id, uint32 edges)
 {
 	constexpr uint64 kAlertPerLost = 256, kLongestAlert = 1024;
 	NeighbourSearch &search = writer.search();
@@ -74,7 +78,7 @@ void examine_node(Review &review, EdgeWriter &writer, uint32 id)
 		review.lost++;
 		review.alert = Min(review.alert + kAlertPerLost, kLongestAlert);
 	}
-	if (review.alert > 0 || is_one_sided(search, others))
+	if (review.alert > 0 || edges <= kEdgesBehindHub || is_one_sided(search, others))
 		add_chosen_edges(writer, id, add_from_above(search, 0, others, search_from_top(search, 1)));
 	review.alert -= review.alert > 0;
 }
@@ -82,14 +86,13 @@ void examine_node(Review &review, EdgeWriter &writer, uint32 id)
 /* A *suspect* has few edges, or a higher level that should have given it long ones. */
 void review_node(Review &review, EdgeWriter &writer, uint32 id, ConstNodeRecord record)
 {
-	constexpr uint32 kSuspectsPerSample = 16, kEdgesOfOutlier = 2;
 	const NodeHeader &header = record.header();
 	const uint32 edges = header.slots_used - std::ranges::count(std::span(record.ids(), header.slots_used), kNoNode);
 	const bool is_suspect = header.top_level > 0 || edges < writer.search().neighbours_at_first(0) * 3 / 4;
 	if (header.level != 0 || header.state != NodeState::kLive || !is_suspect)
 		return;
-	if (review.alert > 0 || edges <= kEdgesOfOutlier || review.suspects % kSuspectsPerSample == 0)
-		examine_node(review, writer, id);
+	if (review.alert > 0 || edges <= kEdgesBehindHub || review.suspects % review.sample_step == 0)
+		examine_node(review, writer, id, edges);
 	review.suspects++;
 }
 
@@ -116,7 +119,7 @@ void review_slice(Review &review, Relation index, BufferAccessStrategy strategy,
 
 void review_graph(Relation index, BufferAccessStrategy strategy)
 {
-	constexpr uint64 kLeastBudget = 16384, kNodesPerExamined = 16;
+	constexpr uint64 kLeastBudget = 16384, kNodesPerExamined = 16, kNodesPerStep = 4096, kLongestStep = 16;
 	Review review = {next_block_to_review(index), RelationGetNumberOfBlocks(index)};
 	if (review.next == kReviewed)
 		return;
@@ -125,6 +128,8 @@ void review_graph(Relation index, BufferAccessStrategy strategy)
 		save_review(index, {review.end, review.end});
 		return;
 	}
+	/* In a small graph, a thin sample would miss the few lost nodes. */
+	review.sample_step = std::clamp<uint64>(state.node_count / kNodesPerStep, 1, kLongestStep);
 	const uint64 budget = Max(kLeastBudget, state.node_count / kNodesPerExamined);
 	pages::BufferReuse *reuse = pages::begin_buffer_reuse(index);
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw review", ALLOCSET_DEFAULT_SIZES);
