@@ -11,6 +11,7 @@ extern "C" {
 #include "access/relscan.h"
 #include "access/tableam.h"
 #include "catalog/index.h"
+#include "common/hashfn.h"
 #include "common/pg_prng.h"
 #include "executor/executor.h"
 #include "utils/datum.h"
@@ -20,15 +21,42 @@ extern "C" {
 #include "utils/snapmgr.h"
 }
 
+#include "pg/row_set.h"
+#include "pg/storage/toast.h"
+
 namespace vecext::pages {
 
 namespace {
 
 constexpr int kRecallStrategy = 1; /* the distance, in both access methods */
+constexpr uint32 kTableParts = 8;
 
 bool is_left_out(const RecallQuery &query, ItemPointerData tid)
 {
 	return std::ranges::any_of(query.left_out, [&](ItemPointerData other) { return ItemPointerEquals(&other, &tid); });
+}
+
+void keep_if_near(RecallQuery &query, const NearRow &row, bool may_be_known)
+{
+	std::span<NearRow> &heap = query.nearest;
+	const bool is_full = heap.size() == query.k;
+	if (std::isnan(row.distance) || (is_full && row.distance >= heap[0].distance) ||
+		(may_be_known && std::ranges::find(heap, row.key, &NearRow::key) != heap.end()))
+		return;
+	if (is_full)
+		std::ranges::pop_heap(heap);
+	else
+		heap = {heap.data(), heap.size() + 1};
+	heap.back() = row;
+	std::ranges::push_heap(heap);
+}
+
+double share_not_proposed(std::span<const RecallQuery> queries)
+{
+	double sum = 0;
+	for (const RecallQuery &query : queries)
+		sum += static_cast<double>(std::ranges::count(query.nearest, false, &NearRow::is_proposed)) / query.k;
+	return sum / static_cast<double>(queries.size());
 }
 
 Datum convert_through_text(Datum value, Oid from, Oid to)
@@ -140,18 +168,9 @@ void RecallRun::sample_array(ArrayType *array, uint32 count, uint32 k)
 double RecallRun::offer(uint32 number, const Row &row)
 {
 	RecallQuery &query = queries_[number];
-	std::span<double> &heap = query.nearest;
-	const double distance = distance_between(row.value, query.value);
-	const bool is_full = heap.size() == query.k;
-	if ((is_full ? distance < heap[0] : !std::isnan(distance)) && !is_left_out(query, row.tid)) {
-		if (is_full)
-			std::ranges::pop_heap(heap);
-		else
-			heap = {heap.data(), heap.size() + 1};
-		heap.back() = distance;
-		std::ranges::push_heap(heap);
-	}
-	return heap.size() == query.k ? heap[0] : HUGE_VAL;
+	if (!is_left_out(query, row.tid))
+		keep_if_near(query, {distance_between(row.value, query.value), pg::row_at(row.tid), false}, has_proposals_);
+	return query.nearest.size() == query.k ? query.nearest[0].distance : HUGE_VAL;
 }
 
 void RecallRun::compare(std::span<const Row> rows)
@@ -161,13 +180,11 @@ void RecallRun::compare(std::span<const Row> rows)
 			offer(query, row);
 }
 
-void RecallRun::find_nearest()
+/* Each page belongs to one part, by a hash of its number. */
+void RecallRun::compare_parts(uint32 first, uint32 end)
 {
 	constexpr Size kBytesAtOnce = 1 << 20;
-	if (queries_.empty())
-		return;
-	for (RecallQuery &query : queries_)
-		query.nearest = {static_cast<double *>(palloc(sizeof(double) * query.k)), 0};
+	pg::ToastValues *toast = pg::open_toast_values(pg::ToastUse::kOnePass);
 	Row rows[kRowsAtOnce];
 	size_t count = 0, bytes = 0;
 	const auto compare_rows = [&] {
@@ -178,16 +195,40 @@ void RecallRun::find_nearest()
 		count = bytes = 0;
 	};
 	scan_table([&](Datum value, ItemPointerData tid) {
-		const varlena *copy = PG_DETOAST_DATUM_COPY(value);
-		if (is_indexed(PointerGetDatum(copy)))
-			rows[count++] = {PointerGetDatum(copy), tid};
-		bytes += VARSIZE(copy);
+		const uint32 part = hash_bytes_uint32(ItemPointerGetBlockNumber(&tid)) % kTableParts;
+		if (part < first || part >= end)
+			return;
+		Datum copy = pg::detoasted(toast, value);
+		if (copy == value)
+			copy = datumCopy(value, false, -1);
+		if (is_indexed(copy))
+			rows[count++] = {copy, tid};
+		bytes += VARSIZE(DatumGetPointer(copy));
 		if (count == kRowsAtOnce || bytes >= kBytesAtOnce)
 			compare_rows();
 	});
 	compare_rows();
+	pg::close_toast_values(toast);
+}
+
+double RecallRun::find_nearest(bool asks_index_first)
+{
+	constexpr double kMostUnknown = 0.003;
+	if (queries_.empty())
+		return 0;
+	for (RecallQuery &query : queries_)
+		query.nearest = {static_cast<NearRow *>(palloc(sizeof(NearRow) * query.k)), 0};
+	has_proposals_ = asks_index_first;
+	for (uint32 query = 0; asks_index_first && query < queries_.size(); query++)
+		propose_nearest(query);
+	double unknown = 1;
+	for (uint32 done = 0, end = asks_index_first ? 1 : kTableParts; unknown > kMostUnknown; done = end, end *= 2) {
+		compare_parts(done, end);
+		unknown = share_not_proposed(queries_) * (kTableParts - end) / end;
+	}
 	for (const RecallQuery &query : queries_)
 		std::ranges::sort(query.nearest);
+	return unknown;
 }
 
 /* ---- scans of the index ---- */
@@ -205,23 +246,46 @@ double RecallRun::distance_of_fetched(Datum query)
 	return distance;
 }
 
+IndexScanDesc RecallRun::begin_scan(uint32 number, uint32 k)
+{
+	ScanKeyData key;
+	ScanKeyEntryInitializeWithInfo(&key, SK_ORDER_BY, 1, kRecallStrategy, index_->rd_opcintype[0],
+								   index_->rd_indcollation[0], &distance_, queries_[number].value);
+	IndexScanDesc scan = pg::begin_index_scan(heap_, index_, snapshot_, 0, 1);
+	prepare_scan(scan, number, k);
+	index_rescan(scan, nullptr, 0, &key, 1);
+	return scan;
+}
+
+void RecallRun::propose_nearest(uint32 number)
+{
+	RecallQuery &query = queries_[number];
+	IndexScanDesc scan = begin_scan(number, query.k);
+	for (; query.nearest.size() < query.k && index_getnext_tid(scan, ForwardScanDirection) != nullptr; poll()) {
+		const uint64 key = pg::row_at(scan->xs_heaptid); /* the fetch moves on to the visible version */
+		if (!is_left_out(query, scan->xs_heaptid) && index_fetch_heap(scan, slot_))
+			keep_if_near(query, {distance_of_fetched(query.value), key, true}, false);
+	}
+	index_endscan(scan);
+}
+
 RecallHits RecallRun::search(uint32 number, uint32 k)
 {
 	const RecallQuery &query = queries_[number];
 	RecallHits hits = {0, std::min<uint32>(k, query.nearest.size()), query.nearest.empty()};
-	ScanKeyData key;
-	ScanKeyEntryInitializeWithInfo(&key, SK_ORDER_BY, 1, kRecallStrategy, index_->rd_opcintype[0],
-								   index_->rd_indcollation[0], &distance_, query.value);
-	IndexScanDesc scan = pg::begin_index_scan(heap_, index_, snapshot_, 0, 1);
-	prepare_scan(scan, number, k);
-	index_rescan(scan, nullptr, 0, &key, 1);
+	IndexScanDesc scan = begin_scan(number, k);
+	size_t next = 0; /* most rows come in the order of `nearest`, and need no read of the table */
 	for (uint32 read = 0; read < hits.wanted && index_getnext_tid(scan, ForwardScanDirection) != nullptr; poll()) {
-		if (is_left_out(query, scan->xs_heaptid) || !index_fetch_heap(scan, slot_))
+		const uint64 key = pg::row_at(scan->xs_heaptid);
+		const auto known = std::ranges::find(query.nearest.subspan(next), key, &NearRow::key);
+		const bool is_known = known != query.nearest.end();
+		if (!is_known && (is_left_out(query, scan->xs_heaptid) || !index_fetch_heap(scan, slot_)))
 			continue;
-		const double distance = distance_of_fetched(query.value);
-		hits.found += distance <= query.nearest[hits.wanted - 1];
+		const double distance = is_known ? known->distance : distance_of_fetched(query.value);
+		next = is_known ? known - query.nearest.begin() : next;
+		hits.found += distance <= query.nearest[hits.wanted - 1].distance;
 		if (read++ == 0)
-			hits.has_nearest = distance <= query.nearest[0];
+			hits.has_nearest = distance <= query.nearest[0].distance;
 	}
 	index_endscan(scan);
 	return hits;

@@ -18,12 +18,20 @@ extern "C" {
 
 namespace vecext::pages {
 
+struct NearRow {
+	double distance;
+	uint64 key;       /* pg::row_at() */
+	bool is_proposed; /* by the index */
+
+	auto operator<=>(const NearRow &) const = default;
+};
+
 struct RecallQuery {
 	Datum value;         /* detoasted */
 	ItemPointerData row; /* that has the value; invalid for a user's query */
 	uint32 k;
 	std::span<const ItemPointerData> left_out; /* rows that are treated as absent */
-	std::span<double> nearest;                 /* up to k distances; ascending after find_nearest() */
+	std::span<NearRow> nearest;                /* up to k; ascending after find_nearest() */
 };
 
 struct RecallHits {
@@ -43,7 +51,9 @@ public:
 	void sample_array(ArrayType *array, uint32 count, uint32 k);
 	std::span<RecallQuery> queries() const { return queries_; }
 
-	void find_nearest();
+	/* With `asks_index_first`, it takes the rows of a search, and reads only as much of the table as it needs to see
+	 * that they are nearly all right. Returns the share of the nearest rows that is likely to be unknown then. */
+	double find_nearest(bool asks_index_first = false);
 	/* After that. `k` is at most the query's. */
 	RecallHits search(uint32 query, uint32 k);
 	/* NaN if there is nothing to find. */
@@ -74,6 +84,9 @@ protected:
 private:
 	template <class Visit> void scan_table(Visit visit);
 	template <class Source> void sample(uint32 count, uint32 k, Source source);
+	void compare_parts(uint32 first, uint32 end);
+	IndexScanDesc begin_scan(uint32 query, uint32 k);
+	void propose_nearest(uint32 query);
 	double distance_between(Datum a, Datum b);
 	double distance_of_fetched(Datum query);
 
@@ -84,6 +97,7 @@ private:
 	TupleTableSlot *slot_;
 	FmgrInfo distance_ = {};
 	std::span<RecallQuery> queries_;
+	bool has_proposals_ = false;
 };
 
 /* Raises 22023 unless the value is from 1 to 10,000. */

@@ -83,6 +83,9 @@ check_tables "old and new keys" f
 ok "VACUUM" sql -d own "VACUUM"
 check_tables "no pending rows" f
 ok "the extension is updated" sql -d own "ALTER EXTENSION vecext UPDATE"
+is "$(sql -d own "SELECT count(*) FROM layouts, hnsw_recall_curve(name || '_v_idx')")" 0 "old indexes have no recall curve"
+ok "they are measured" sql -d own "SELECT hnsw_measure(name || '_v_idx') FROM layouts"
+at_least "$(sql -d own "SELECT min(coalesce(expected_recall, 0)) FROM layouts, hnsw_stats(name || '_v_idx')")" 0.95 "and then have one"
 check_tables "updated" t
 is "$(sql -d own "SELECT count(*) FROM docs WHERE lacks_low_z(payload)")" \
 	"$(sql -d own "SELECT count(*) FILTER (WHERE lacks_low_z(payload)) FROM docs")" "an index on a user's function is rebuilt too"

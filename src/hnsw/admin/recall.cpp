@@ -86,7 +86,7 @@ VECEXT_FUNCTION(hnsw_recall)
 		run.hide_sampled_rows();
 	}
 	run.find_nearest();
-	const double recall = run.mean_recall();
+	const double recall = has_queries ? run.mean_recall() : 1 - run.corrected(1 - run.mean_recall(), k);
 	run.end();
 	close_inspected(inspected);
 	if (std::isnan(recall))

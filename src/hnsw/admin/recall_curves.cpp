@@ -57,7 +57,7 @@ Misses next_shares(const Misses &shares, const Misses &before, const Misses &now
 
 SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 count, uint64 nodes)
 {
-	constexpr uint32 kEfOfAllQueries = 24000, kFewestQueries = 16, kMostEf = 6400, kLeastSteps = 3;
+	constexpr uint32 kEfOfAllQueries = 16000, kFewestQueries = 16, kMostEf = 6400, kLeastSteps = 3;
 	constexpr uint64 kNodesPerEf = 8; /* beyond it, an exact search is faster */
 	constexpr double kFewMisses = 0.004;
 	const MissSeries empty = {static_cast<uint16>(k), {}};
@@ -79,9 +79,9 @@ SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 count, uint64 no
 			now += query.misses;
 		}
 		shares = next_shares(shares, before, now, k);
-		series.rows.append(shares.rows);
-		series.nearest.append(shares.nearest);
-		series.poor.append(shares.poor);
+		series.rows.append(run.corrected(shares.rows, k));
+		series.nearest.append(run.corrected(shares.nearest, k));
+		series.poor.append(shares.poor); /* such a query has not come near the hole */
 		const auto is_done = [](const OpenQuery &query) { return query.misses.rows + query.misses.nearest == 0; };
 		count = std::remove_if(open, open + count, is_done) - open;
 	}
@@ -95,6 +95,19 @@ RecallCurve measure_curve(GraphRecallRun &run, uint64 nodes)
 	const SeriesOfRank usual = measure_rank(run, kMeasuredRanks[1], count, nodes);
 	const SeriesOfRank deep = measure_rank(run, kMeasuredRanks[2], std::min(count, kDeepQueries), nodes);
 	return {{usual.nearest, usual.rows, deep.rows}, usual.poor};
+}
+
+/* A wide walk costs as much as comparing a query with some 100,000 rows. Without a screen, far fewer will do. */
+void find_truth(GraphRecallRun &run, Relation index, uint64 nodes)
+{
+	constexpr uint64 kNodesWithCopy = 250000, kNodesOnPages = 1000000, kNodesWithoutScreen = 50000;
+	pages::set_for_call("hnsw.use_copy", "on");
+	const bool has_copy = current_curve_kind(index) == kCopyCurve;
+	const uint64 fewest = has_copy ? kNodesWithCopy : run.can_screen() ? kNodesOnPages : kNodesWithoutScreen;
+	if (nodes >= static_cast<uint64>(TEST_SETTING("nodes_for_wide_walks", fewest)))
+		run.find_nearest_by_walks(has_copy ? kMaxEfSearch : kMaxEfSearch / 2);
+	else
+		run.find_nearest();
 }
 
 void store_curve(Relation index, CurveKind kind, const MeasuredCurve &measured)
@@ -129,7 +142,7 @@ bool measure_curves(const pages::InspectedIndex &inspected, void (*give_way)())
 	for (pages::RecallQuery &query : run.queries().first(std::min<size_t>(run.queries().size(), kDeepQueries)))
 		query.k = kMeasuredRanks[2];
 	run.hide_sampled_rows();
-	run.find_nearest();
+	find_truth(run, index, measured.nodes);
 
 	pages::set_for_call("hnsw.use_copy", "off");
 	measured.curve = measure_curve(run, measured.nodes);

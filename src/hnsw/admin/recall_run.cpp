@@ -2,6 +2,7 @@
  * recall_run.cpp: see recall_run.h.
  */
 #include <algorithm>
+#include <cmath>
 #include <numeric>
 
 #include "hnsw/admin/recall_run.h"
@@ -9,6 +10,7 @@
 #include "hnsw/pages/indexed_value.h"
 #include "hnsw/scan.h"
 #include "pg/read_ahead.h"
+#include "vecext/quantizer.h"
 
 namespace vecext::hnsw {
 
@@ -66,7 +68,7 @@ void GraphRecallRun::hide_sampled_rows()
  * One at the highest level may be the entry point. */
 void GraphRecallRun::hide_node(uint32 query, uint32 node, ConstNodeRecord record)
 {
-	constexpr int kFewEdges = 2;
+	constexpr int kFewEdges = 4;
 	const NodeHeader &header = record.header();
 	const uint32 *edges = record.ids();
 	if (header.slots_used - std::count(edges, edges + header.slots_used, kNoNode) <= kFewEdges ||
@@ -84,6 +86,17 @@ void GraphRecallRun::hide_node(uint32 query, uint32 node, ConstNodeRecord record
 	hidden_[query] = {records, count};
 }
 
+/* The power is fitted (hnsw/recall/README.md). Coarse codes cause misses that have nothing to do with the hole. */
+double GraphRecallRun::corrected(double misses, uint32 k) const
+{
+	constexpr double kMorePower = 0.06, kRowsAroundHole = 10;
+	const auto codes = static_cast<QuantizerKind>(meta_.codes.kind);
+	const bool is_coarse =
+		meta_.format.compact && (codes == QuantizerKind::kBinary || codes == QuantizerKind::kProduct ||
+								 static_cast<Rescore>(hnsw_rescore) == Rescore::kOff);
+	return unknown_ + (is_coarse ? misses : std::pow(misses, 1 + kMorePower * std::min(kRowsAroundHole / k, 1.0)));
+}
+
 void GraphRecallRun::prepare_scan(IndexScanDesc scan, uint32 query, uint32 k)
 {
 	const std::span<const uint32> hidden = hidden_ != nullptr ? hidden_[query] : std::span<const uint32>();
@@ -91,6 +104,14 @@ void GraphRecallRun::prepare_scan(IndexScanDesc scan, uint32 query, uint32 k)
 }
 
 /* ---- the true nearest rows ---- */
+
+void GraphRecallRun::find_nearest_by_walks(uint32 wide_ef)
+{
+	auto *hidden = std::exchange(hidden_, nullptr);
+	ef = wide_ef;
+	unknown_ = find_nearest(true);
+	hidden_ = hidden;
+}
 
 bool GraphRecallRun::can_screen() const
 {

@@ -18,6 +18,10 @@ public:
 	bool can_screen() const;
 	/* After sample_rows(). */
 	void hide_sampled_rows();
+	/* After that: find_nearest(), which begins with walks of this ef that hide nothing. */
+	void find_nearest_by_walks(uint32 wide_ef);
+	/* After that: turns the share of k rows that were missed into the share that new queries would miss. */
+	double corrected(double misses, uint32 k) const;
 
 	uint32 ef = 0; /* of all searches; 0 leaves it to the settings */
 
@@ -36,6 +40,7 @@ private:
 	IndexFormat table_format_; /* the index's, but values keep the precision that they have in the table */
 	PageGraph graph_;
 	std::span<const uint32> *hidden_ = nullptr; /* for each query: its node's records */
+	double unknown_ = 0;                        /* share of the nearest rows */
 	CodeSpace space_ = {};
 	batch::PairScreen screen_;
 };

@@ -1,0 +1,121 @@
+#!/usr/bin/env bash
+# target_recall.test.sh: an index measures its own recall, and searches reach the recall that they aim at.
+STAGE_BIN=$("$(dirname "$0")/../harness/stage_injection.sh" "$(dirname "$0")/../../build/pg-injection") || exit 1
+export STAGE_BIN
+. "$(dirname "$0")/../harness/tap.sh"
+
+server_start main fsync=off jit=off autovacuum=off hnsw.measure_recall=on max_parallel_maintenance_workers=0
+# Random vectors make a small table as hard as a large one.
+sql "CREATE EXTENSION vecext; SELECT setseed(0.4);
+	CREATE FUNCTION noise() RETURNS vector RETURN (SELECT a || a
+		FROM (SELECT array_agg(random() - 0.5) FROM generate_series(1, 60)) s (a));
+	CREATE TABLE item AS SELECT id, noise()::vector(120) AS v FROM generate_series(1, 10000) id;
+	CREATE TABLE ask AS SELECT n, q, ARRAY(SELECT id FROM item ORDER BY v <-> q LIMIT 200) AS best
+		FROM (SELECT n, noise() AS q FROM generate_series(1, 250) n) s;
+	CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops); ANALYZE item, ask" >/dev/null
+
+# recall SETTINGS K [FILTER] [QUERIES], of queries that are no rows.
+recall() {
+	sql "SET enable_seqscan = off; $1; SELECT round(avg(hits) / $2, 3) FROM ask,
+		LATERAL (SELECT ARRAY(SELECT id FROM unnest(best) id WHERE ${3:-true} LIMIT $2) OFFSET 0) t (truth),
+		LATERAL (SELECT count(*) FROM (SELECT id FROM item WHERE ${3:-true} ORDER BY v <-> q LIMIT $2) s WHERE id = ANY (truth)) f (hits)
+		WHERE n <= ${4:-250}"
+}
+stats() { sql "$1; SELECT $2 FROM hnsw_recall_stats('${3:-item_v}')"; }
+search() { sql "SET enable_seqscan = off; $1; EXPLAIN ANALYZE SELECT id FROM item ORDER BY v <-> (SELECT noise()) LIMIT 10"; }
+stale_after_search() { search "" >/dev/null && stats "" stale; }
+workers() { sql "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'vecext recall worker' AND state = 'active'"; }
+curves() { sql "SELECT md5(array_agg(c)::text) FROM hnsw_recall_curve('item_v') c"; }
+pages="SET hnsw.use_copy = off"
+
+fixed=$(recall "$pages; SET hnsw.ef_search = 40" 10)
+at_most "$fixed" 0.92 "an ef_search of 40 is too low for this index"
+is "$(stats "" "target_recall, ef_search, expected_recall, measured_at, stale")" "0.95|40|||t" "such searches do not measure it"
+at_least "$(stats "SET hnsw.target_recall = 0.99" ef_search)" 400 "without a curve, a target assumes hard data"
+becomes f "a search with default settings has it measured in the background" stale_after_search
+becomes 0 "the worker ends" workers
+is "$(sql "SELECT string_agg(DISTINCT graph, ','), array_agg(DISTINCT k) FROM hnsw_recall_curve('item_v')")" \
+	"copy,pages|{1,10,100}" "the copy and the pages have curves"
+
+for copy in on off; do
+	for case in 0:0.935 0.9:0.885 0.99:0.975; do
+		settings="SET hnsw.use_copy = $copy; SET hnsw.target_recall = ${case%:*}" least=${case#*:}
+		at_least "$(recall "$settings" 10)" "$least" "$settings"
+		at_least "$(recall "$settings" 1)" "$least" "  LIMIT 1"
+		at_least "$(recall "$settings" 100 true 30)" "$least" "  LIMIT 100"
+		at_least "$(recall "$settings; SET vecext.filter_strategy = lazy" 10 "id % 3 < 1" 80)" "$least" "  with a filter"
+	done
+done
+at_most "$(recall "$pages; SET hnsw.target_recall = 0.6" 10)" 0.75 "a low target saves effort"
+at_least "$(recall "$pages; SET vecext.enable_filtered_scan = off" 10)" 0.935 "a plain index scan has the default too"
+like "$(search "")" "Expected Recall: 0\.9[5-7]" "EXPLAIN shows the expected recall"
+is "$(sql "SELECT expected_recall FROM hnsw_stats('item_v')")" "$(stats "" expected_recall)" "so does hnsw_stats"
+
+# Which setting wins.
+is "$(recall "$pages; SET hnsw.ef_search = 40" 10)" "$fixed" "an explicit ef_search keeps its meaning"
+usual=$(stats "" "target_recall, ef_search")
+is "$(PGOPTIONS="-c hnsw.ef_search=40" stats "" "target_recall, ef_search")" "|40" "also as an option of the connection"
+is "$(stats "BEGIN; SET LOCAL hnsw.ef_search = 40; COMMIT" "target_recall, ef_search")" "$usual" "the default returns after SET LOCAL"
+is "$(stats "$pages; SET hnsw.ef_search = 20; SET hnsw.raise_ef_search = on" "target_recall, ef_search > 40")" "0.95|t" "raise_ef_search = on"
+is "$(stats "SET hnsw.raise_ef_search = off" "target_recall, ef_search")" "|40" "raise_ef_search = off"
+is "$(sql "ALTER INDEX item_v SET (target_recall = 0.98)" 2>&1)" "" "the option needs no REINDEX"
+is "$(stats "" target_recall) $(stats "SET hnsw.target_recall = 0.8" target_recall)" "0.98 0.8" "the setting wins over the option"
+is "$(stats "SET hnsw.target_recall = 0.8; SET hnsw.ef_search = 700" ef_search)" 700 "the greater effort holds"
+is "$(sqlstate "ALTER INDEX item_v SET (target_recall = 95)")" 22023 "a percentage is refused"
+sql "ALTER INDEX item_v RESET (target_recall)"
+for target in 0.99999 1; do
+	like "$(search "SET hnsw.target_recall = $target")" "Strategy: exact" "a target of $target gives an exact search"
+	is "$(recall "SET hnsw.target_recall = $target" 10 true 20)" 1.000 "  which finds all rows"
+done
+
+# hnsw_recall
+for type in vector text; do
+	is "$(sql "$pages; SELECT round(hnsw_recall('item_v', 1000, 10, 40, array_agg(q::$type) || '{NULL}')::numeric, 3) FROM ask")" \
+		"$fixed" "hnsw_recall takes queries as $type"
+done
+is "$(sqlstate "SELECT hnsw_recall('item_v', 10, 10, NULL, ARRAY['[1,2]'])")" 22000 "a query of other dimensions is refused"
+at_most "$(sql "$pages; SELECT abs(hnsw_recall('item_v', ef_search => 40) - hnsw_recall('item_v', 1000, 10, 40,
+	ARRAY(SELECT noise() FROM setseed(0.5), generate_series(1, 1000))))::numeric")" 0.02 "sampled rows do not flatter"
+is "$(sql "SELECT hnsw_recall('item_v', '5') > 0")" t "untyped arguments are not ambiguous"
+sql "CREATE TABLE line AS SELECT ARRAY[i, i]::vector(2) AS v FROM generate_series(1, 500) i;
+	CREATE INDEX line_v ON line USING hnsw (v vector_l2_ops); CREATE ROLE watcher IN ROLE pg_read_all_stats"
+at_least "$(sql "SELECT hnsw_recall('line_v')")" 0.99 "hiding a row does not cut a line in two"
+is "$(stats "SET hnsw.target_recall = 0.9" "ef_search, expected_recall" line_v)" "|1" "a target searches a tiny index exactly"
+is "$(sqlstate "SET ROLE watcher; SELECT hnsw_measure('line_v')")" 42501 "only the owner may measure"
+sql "SET vecext_test.nodes_for_wide_walks = 1; SELECT hnsw_measure('line_v')" >/dev/null
+at_least "$(stats "" expected_recall line_v)" 0.99 "a row that a walk and the table both give counts once"
+is "$(stats "" ef_search line_v)" 40 "the default never goes below 40"
+
+if in_long_run "a large index takes the true rows from wide walks"; then
+	sql "SET vecext_test.nodes_for_wide_walks = 1; SELECT hnsw_measure('item_v')" >/dev/null
+	at_most "$(stats "$pages; SET hnsw.ef_search = 40" "abs(expected_recall - $fixed)::numeric")" 0.03 "wide walks give the same curve"
+fi
+
+# The curve is stored.
+stored=$(curves)
+sql "CREATE TABLE flush_wal ()"
+server_crash main && server_start main fsync=off jit=off autovacuum=off hnsw.measure_recall=on
+is "$(curves)" "$stored" "a crash keeps the curves"
+server_standby standby main fsync=off jit=off hnsw.measure_recall=on
+at_least "$(recall "$pages" 10)" 0.935 "a standby uses them"
+is "$(sqlstate "SELECT hnsw_measure('item_v')")" 25006 "but cannot measure"
+use main
+sql "CREATE TABLE part AS SELECT id, ARRAY[id % 37, id % 41, id % 43]::vector(3) AS v FROM generate_series(1, 1200) id;
+	CREATE INDEX part_v ON part USING hnsw (v vector_l2_ops) WITH (target_recall = 0.9)"
+becomes f "an index with a target is measured after its build" stats "" stale part_v
+sql -c "SET hnsw.measure_recall = off; UPDATE part SET v = v + '[0.5,0,0]' WHERE id % 3 > 0" "VACUUM part"
+is "$(stats "" stale part_v)" t "replacing most rows makes the curve stale"
+stale_after_vacuum() { sql "VACUUM part" && stats "" stale part_v; }
+becomes f "VACUUM renews it" stale_after_vacuum
+
+# The worker runs an expression as the table's owner. There, this one would take twenty minutes.
+sql "CREATE FUNCTION slow(v vector) RETURNS vector IMMUTABLE LANGUAGE plpgsql AS
+	\$\$ BEGIN PERFORM pg_sleep(0.5) WHERE current_setting('track_counts') = 'off' AND current_user = 'watcher'; RETURN v; END \$\$;
+	ALTER TABLE part OWNER TO watcher"
+becomes 0 "the worker ends" workers
+sql "CREATE INDEX part_slow ON part USING hnsw ((slow(v)::vector(3)) vector_l2_ops) WITH (target_recall = 0.9)"
+sleepers() { sql -c "VACUUM part" "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"; }
+becomes 1 "a worker is busy, as the owner" sleepers
+is "$(sqlstate "SET lock_timeout = '30s'; DROP TABLE part")" 00000 "it gives way to DROP TABLE"
+no_rows "SELECT * FROM hnsw_check('item_v') WHERE level = 'error'" "the index is sound"
+done_testing
