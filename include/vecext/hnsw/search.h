@@ -138,7 +138,7 @@ struct LayerSearch {
 	/* Compact layouts, if positive: found() may be left out for nodes that lie so far beyond the beam. */
 	float screen_margin = 0;
 	bool keep_discarded = false;
-	bool coded = false;
+	bool coded = false;       /* a caller may clear it, to search a coded layout like a plain one */
 	float *partial = nullptr; /* estimates of one record, kMaxSlots values */
 	uint32_t *ids = nullptr;
 	SearchCounters counters;
@@ -482,7 +482,7 @@ void run_beam(Graph &graph, const SearchQuery &query, LayerSearch &search, Found
 		if (ahead || search.beam.peek(&next))
 			graph.prefetch(next.id);
 		detail::read_candidates_ahead(graph, search);
-		if (graph.layout().coded())
+		if (search.coded)
 			detail::expand_coded(graph, query, search, current, found);
 		else
 			detail::expand_plain(graph, query, search, current.id, found);
@@ -504,7 +504,7 @@ void search_layer(Graph &graph, const SearchQuery &query, LayerSearch &search, c
 {
 	search.reset(ef);
 	for (uint32_t i = 0; i < entry_count; i++) {
-		if (graph.layout().coded())
+		if (search.coded)
 			search.offer_estimate(query.entry_distance(), entries[i]); /* expanded first, whatever its distance */
 		else if (search.visited.insert(entries[i]))
 			detail::score_plain(graph, query, search, entries[i], found, query.entry_limit());
@@ -519,7 +519,7 @@ void search_layer(Graph &graph, const SearchQuery &query, LayerSearch &search, c
 template <class Graph, class Found>
 bool continue_layer(Graph &graph, const SearchQuery &query, LayerSearch &search, uint32_t ef, Found found)
 {
-	if (!search.refill(ef, graph.layout().coded()))
+	if (!search.refill(ef, search.coded))
 		return false;
 	run_beam(graph, query, search, found);
 	return true;
@@ -580,7 +580,7 @@ uint32_t descend(Graph &graph, const SearchQuery &query, LayerSearch &search, ui
 			break;
 		float best = std::numeric_limits<float>::infinity();
 		uint32_t down = kNoNode;
-		search_layer(graph, query, search, &current, 1, graph.layout().coded() ? kUpperBeam : 1,
+		search_layer(graph, query, search, &current, 1, search.coded ? kUpperBeam : 1,
 					 [&](uint32_t, const NodeHeader &header, float distance, const void *) {
 						 if (header.level > 0 && (distance < best || down == kNoNode)) {
 							 best = distance;

@@ -22,9 +22,10 @@ struct ScanProgress {
 	uint64 looked;          /* nodes that the beams of an iterative scan had room for */
 	bool exhausted = false; /* no edge leads that scan on */
 	uint64 tuples_visited = 0;
-	uint32 beams = 0;    /* that have walked pages from the top */
-	uint32 widening = 1; /* of the beam on pages */
-	float growth = 1;    /* of the same beam, by beam_growth() */
+	uint32 beams = 0;                /* that have walked pages from the top */
+	uint32 widening = 1;             /* of the beam on pages */
+	bool ignores_edge_codes = false; /* they have proved blind to this query */
+	float growth = 1;                /* of the same beam, by beam_growth() */
 };
 
 /* See ScanRequest::k. */
