@@ -32,6 +32,7 @@
 #include "base/files/small_file.h"
 #include "base/scheduling/caller.h"
 #include "collection/catalog/pending_points.h"
+#include "collection/inspection.h"
 #include "collection/metadata/optimizers.h"
 #include "collection/table_of_content.h"
 #include "config/cpu.h"
@@ -42,6 +43,7 @@
 #include "maintenance/replica_audit.h"
 #include "model/random_uuid.h"
 #include "peer/network.h"
+#include "postgres/cached_figure.h"
 #include "postgres/api_role.h"
 #include "postgres/disk_guard.h"
 #include "postgres/extension_update.h"
@@ -220,13 +222,39 @@ collection::NodeSettings node_settings(const config::StorageSettings &storage)
 	return settings;
 }
 
+/* A dropped collection or an unusable attached table must not hide the others. */
+model::VectorRecalls expected_recalls(const collection::TableOfContent &toc, model::Deadline deadline)
+{
+	model::VectorRecalls recalls;
+	for (const std::string &name : toc.names()) {
+		try {
+			const auto found = toc.get(name);
+			collection::add_expected_recalls(*found->live_state(), *found->context().pool, deadline, &recalls);
+		} catch (const model::Error &error) {
+			if (error.kind() == model::ErrorKind::kTimeout)
+				throw;
+			spdlog::debug("the recall of {} cannot be read: {}", name, error.what());
+		}
+	}
+	return recalls;
+}
+
 /* A server that does not answer is not asked, so that a scrape can tell of it in time. */
 auto database_figures(const std::shared_ptr<postgres::Pool> &pool,
+					  const std::shared_ptr<collection::TableOfContent> &toc,
 					  const std::shared_ptr<dispatch::Dispatcher> &dispatcher)
 {
-	return [pool, dispatcher, pending = std::make_shared<collection::PendingPoints>()] {
-		return model::DatabaseFigures{postgres::statement_times(), pool->connection_counts(),
-									  dispatcher->has_database() ? pending->read(*pool) : std::nullopt};
+	const auto pending = std::make_shared<postgres::CachedFigure<model::PendingPointCounts>>(
+		[pool](model::Deadline deadline) { return collection::count_pending(*pool, deadline); });
+	const auto recalls = std::make_shared<postgres::CachedFigure<model::VectorRecalls>>(
+		[toc](model::Deadline deadline) { return expected_recalls(*toc, deadline); });
+	return [pool, dispatcher, pending, recalls] {
+		model::DatabaseFigures figures{postgres::statement_times(), pool->connection_counts()};
+		if (dispatcher->has_database()) {
+			figures.pending = pending->read();
+			figures.recalls = recalls->read();
+		}
+		return figures;
 	};
 }
 
@@ -577,7 +605,7 @@ void Node::start_http()
 	const auto service = std::make_shared<const api::rest::Service>(
 		api::rest::Service{settings_, dispatcher_, requests_, model::random_uuid(), cores(settings_),
 						   pool_size(settings_), [snapshots = snapshots_] { return snapshots->activity(); },
-						   database_figures(pool_, dispatcher_), traces_.get(), audit});
+						   database_figures(pool_, toc_, dispatcher_), traces_.get(), audit});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
 	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_),
 							 api::rest::row_routes(dispatcher_), api::rest::snapshot_routes(snapshots_),

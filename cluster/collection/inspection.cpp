@@ -188,7 +188,29 @@ model::ReplicaReport inspect_table(const State &state, const IndexBuilds &record
 	report.table_bytes = probed.bytes;
 	for (size_t i = 0; i < slots.size(); i++)
 		report.indexes.push_back(index_health(slots[i], probed.indexes[i], builds));
+	for (model::IndexHealth &index : report.indexes)
+		if (index.kind == IndexKind::kDense && index.built)
+			index.built->recall = shard::probe_recall_curve(pool, table, index.built->name, state.schema,
+															state.schema.vector(index.name), deadline);
 	return report;
+}
+
+void add_expected_recalls(const State &state, postgres::Pool &pool, model::Deadline deadline,
+						  model::VectorRecalls *recalls)
+{
+	for (const shard::VectorColumn &vector : state.schema.vectors) {
+		std::optional<model::ExpectedRecall> worst;
+		for (const auto &local : state.shards.local()) {
+			if (vector.varies_in_size() || searches_exactly(state.schema, vector, local->points()))
+				continue;
+			const std::string index = index_of(state.stored, local->table(), vector.column);
+			const auto found = shard::probe_expected_recall(pool, index, state.schema, vector, deadline);
+			if (found && (!worst || found->shortfall() > worst->shortfall()))
+				worst = found;
+		}
+		if (worst)
+			recalls->push_back({state.stored.name, vector.name, *worst});
+	}
 }
 
 } /* namespace vecext::collection */

@@ -6,6 +6,7 @@
 #include "collection/index_builds.h"
 #include "collection/replica_reports.h"
 #include "collection/state.h"
+#include "model/database_figures.h"
 
 namespace vecext::collection {
 
@@ -22,5 +23,9 @@ const shard::VectorColumn &indexed_vector(const shard::ShardSchema &schema, cons
 /* Of this node's replica. If there is none, the report has an error. */
 model::ReplicaReport inspect_table(const State &state, const IndexBuilds &record, postgres::Pool &pool,
 								   model::ShardId id, const model::Inspection &request, model::Deadline deadline);
+
+/* Adds each dense vector that has a measured graph on this node, unless its shards are too small to use it. */
+void add_expected_recalls(const State &state, postgres::Pool &pool, model::Deadline deadline,
+						  model::VectorRecalls *recalls);
 
 } /* namespace vecext::collection */

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace vecext::model {
 
@@ -27,10 +28,24 @@ struct ConnectionCounts {
 /* By collection; one without an entry has none. */
 using PendingPointCounts = std::map<std::string, uint64_t>;
 
+/* Of a search for ten points without parameters. */
+struct ExpectedRecall {
+	double recall = 0, target = 0;
+
+	double shortfall() const { return target - recall; }
+};
+
+struct VectorRecall {
+	std::string collection, vector;
+	ExpectedRecall worst; /* of the local shard with the greatest shortfall */
+};
+using VectorRecalls = std::vector<VectorRecall>;
+
 struct DatabaseFigures {
 	StatementTimes statements;
 	ConnectionCounts connections;
-	std::optional<PendingPointCounts> pending; /* unset when PostgreSQL did not tell */
+	std::optional<PendingPointCounts> pending{}; /* unset when PostgreSQL did not tell */
+	std::optional<VectorRecalls> recalls{};      /* likewise */
 };
 
 } /* namespace vecext::model */

@@ -76,6 +76,7 @@ struct BuiltIndex {
 	bool is_valid = false;
 	std::optional<uint64_t> pending_rows; /* only of a valid hnsw or inverted index */
 	std::optional<std::string> stats;     /* likewise; a JSON object */
+	std::optional<std::string> recall{};  /* only of a measured hnsw index; a JSON object */
 };
 
 struct BuildProgress {

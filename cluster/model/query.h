@@ -64,6 +64,7 @@ struct SearchParams {
 	std::optional<AcornParams> acorn;
 	std::optional<IdfParams> idf;
 	std::optional<uint64_t> max_sparse_dims{}; /* at least 1; never with `exact` */
+	std::optional<double> target_recall{};     /* above 0; 1 only with `exact` */
 };
 
 enum class OrderDirection : uint8_t { kAscending, kDescending };

@@ -150,7 +150,7 @@ std::vector<rows::Field> RowValue::elements() const
 	return all;
 }
 
-RowQuery::RowQuery(std::string bytes) : message(std::move(bytes))
+RowQuery::RowQuery(std::string bytes, RecallAim recall_aim) : message(std::move(bytes)), aim(recall_aim)
 {
 	rows::Reader in = open_rows(message);
 	for (uint64_t count = in.number(rows::kMaxNodes); count > 0; count--)

@@ -9,6 +9,7 @@
 
 #include "model/payload.h"
 #include "model/point_id.h"
+#include "model/recall_aim.h"
 #include "model/shard_key.h"
 #include "vecext/row_format.h"
 
@@ -47,11 +48,12 @@ struct RowTree {
 
 /* The members point into `message`, which is also how the query travels to other peers. */
 struct RowQuery {
-	explicit RowQuery(std::string bytes); /* throws kMalformed */
+	explicit RowQuery(std::string bytes, RecallAim recall_aim = {}); /* throws kMalformed */
 	RowQuery(const RowQuery &) = delete;
 	RowQuery &operator=(const RowQuery &) = delete;
 
 	const std::string message;
+	const RecallAim aim; /* travels beside the message, because 0.3.0 refuses a longer one */
 	std::vector<RowValue> values;
 	std::vector<RowColumn> columns;
 	uint64_t limit = 0; /* a page of a scan has about so many rows */

@@ -43,7 +43,10 @@ SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', 
 	to_regtype(home || '.point_id')::oid, to_regtype(home || '.vector')::oid,
 	to_regtype(home || '.sparsevec')::oid, to_regtype(home || '.multivec')::oid,
 	CASE current_setting('default_table_access_method') WHEN 'heap' THEN
-		to_regprocedure(home || '.payload_json(jsonb)')::oid END
+		to_regprocedure(home || '.payload_json(jsonb)')::oid END,
+	CASE WHEN to_regprocedure(home || '.hnsw_recall_curve(regclass)') IS NULL THEN NULL
+		WHEN to_regtype(home || '.vector(1)') IS NOT NULL -- the modifier loads the library, which may be older
+		THEN current_setting('hnsw.raise_ef_search', true) END
 FROM (SELECT) AS always LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension e
 	WHERE extname IN ('vecext', 'vector') -- the name that requires the other one has no objects
 	ORDER BY EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (e.tableoid, e.oid, e.tableoid))
@@ -118,7 +121,9 @@ void Connection::prepare_session(Deadline deadline)
 	const auto oid = [&](int column) {
 		return found.is_null(0, column) ? 0 : static_cast<uint32_t>(std::stoul(found.text(0, column)));
 	};
-	extension_ = {{.point_id = oid(3), .vector = oid(4), .sparsevec = oid(5), .multivec = oid(6)}, oid(7) != 0};
+	extension_ = {{.point_id = oid(3), .vector = oid(4), .sparsevec = oid(5), .multivec = oid(6)},
+				  oid(7) != 0,
+				  !found.is_null(0, 8)};
 	Settings settings = {{"plan_cache_mode", "force_generic_plan"}, {"jit", "off"}, {"bytea_output", "hex"}};
 	if (extension_.reads_indexes)
 		settings["vecext.hot_payload_updates"] = "on";

@@ -63,7 +63,8 @@ private:
 /* What a database has of the extension. */
 struct Extension {
 	TypeOids types;
-	bool reads_indexes = false; /* it has payload_count() and the rest of 0.3.0, and tables are heaps */
+	bool reads_indexes = false;  /* it has payload_count() and the rest of 0.3.0, and tables are heaps */
+	bool aims_at_recall = false; /* both its SQL and its library have the recall curves of 0.4.0 */
 };
 
 struct Statement {

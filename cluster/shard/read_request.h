@@ -15,6 +15,7 @@
 
 #include "model/payload_index.h"
 #include "model/query.h"
+#include "model/recall_aim.h"
 #include "shard/vector_scorer.h"
 
 namespace vecext::model {
@@ -82,7 +83,9 @@ struct VectorSearch {
 	SharedFilter filter;
 	uint64_t limit = 0, offset = 0;
 	uint64_t ef = 0;
-	std::optional<bool> rescore;        /* of an index's codes */
+	model::RecallAim aim;
+	uint64_t ef_with_target = 0; /* replaces ef if there is a target, unless the peer or its extension is too old */
+	std::optional<bool> rescore; /* of an index's codes */
 	std::optional<double> oversampling; /* of the same */
 	bool exact = false;
 	Selection selection;

@@ -64,6 +64,7 @@ struct ShardSchema {
 	uint64_t indexing_threshold_kb = 0;                  /* 0: no vector counts as indexed */
 	model::Revision revision = 0;                        /* which a peer must have adopted to serve our calls */
 	TableShape shape{};
+	bool may_raise_ef = true; /* false if strict mode limits hnsw_ef */
 
 	Columns columns() const;
 	/* Without the vectors that are newer than a request which was prepared for `known`. */

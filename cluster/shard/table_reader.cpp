@@ -31,21 +31,22 @@ namespace {
 template <class Read>
 concept PageRead = std::same_as<Read, ScrollPage> || std::same_as<Read, OrderedPage> || std::same_as<Read, Sample>;
 
-void describe_search(const VectorColumn &vector, const VectorSearch &search)
+void describe_search(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension)
 {
 	const tracing::SpanRef span = tracing::own_span();
 	span.set_flag(tracing::kExactKey, search.exact);
 	if (!search.exact && !vector.sparse)
-		span.set_number(tracing::kEfKey, static_cast<int64_t>(std::clamp(search.ef, kMinEf, kMaxEf)));
+		span.set_number(tracing::kEfKey, static_cast<int64_t>(least_ef(search, extension)));
 }
 
 /* Each search of the API sets these for itself, so none is left behind. */
-void apply_session_settings(const rows::Settings &settings, postgres::Connection &connection)
+void apply_session_settings(const model::RowQuery &query, postgres::Connection &connection)
 {
+	const rows::Settings &settings = query.settings;
 	if (connection.extension().reads_indexes)
 		connection.set("hnsw.exact_search", settings.exact_search ? "on" : "off");
 	connection.set("hnsw.iterative_scan", "off");
-	connection.set("hnsw.ef_search", std::to_string(std::clamp(settings.ef_search, kMinEf, kMaxEf)));
+	apply_effort(settings.ef_search, query.aim, &connection);
 	connection.set("hnsw.rescore", std::string(rows::kRescoreNames[settings.rescore]));
 	connection.set("hnsw.oversampling", fmt::to_string(std::min(settings.oversampling, kMaxOversampling)));
 	connection.set("inverted.candidates", std::to_string(std::clamp<uint64_t>(settings.candidates, 1, kMaxCandidates)));
@@ -207,7 +208,7 @@ private:
 	{
 		const VectorColumn &vector = target.schema.vector(search.vector);
 		const PointStatement statement = search_statement(target, search);
-		describe_search(vector, search);
+		describe_search(vector, search, target.extension);
 		const Result result = pool_.run(deadline_, [&](postgres::Connection &connection) {
 			apply_search_settings(vector, search, target.extension, &connection);
 			if (sorting == Sorting::kAllowed)
@@ -258,7 +259,7 @@ private:
 		const postgres::Statement statement = row_statement(target, read, recheck);
 		return pool_.run(deadline_, [&](postgres::Connection &connection) {
 			if (read.query->kind == rows::Read::kNearest)
-				apply_session_settings(read.query->settings, connection);
+				apply_session_settings(*read.query, connection);
 			return connection.execute(statement.sql, statement.parameters, deadline_);
 		});
 	}

@@ -78,7 +78,8 @@ public:
 	{
 		private_bytes(kScanPlan).copy(reinterpret_cast<char *>(&plan_), sizeof(plan_));
 		table_ = remote_table(plan_.table, plan_.user);
-		path_ = psprintf("%s&consistency=%s", rows_path(table_), read_consistency);
+		path_ = psprintf("%s&consistency=%s&target_recall=%.17g&raise_ef_search=%s", rows_path(table_),
+						 read_consistency, hnsw::hnsw_target_recall, hnsw::raises_ef_search() ? "true" : "false");
 		values_ = ExecInitExprList(expressions(0, plan_.values), &node->ss.ps);
 		limits_ = ExecInitExprList(expressions(plan_.values, plan_.limits), &node->ss.ps);
 		choose_columns();

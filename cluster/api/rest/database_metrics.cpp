@@ -37,8 +37,17 @@ telemetry::Families database_families(const model::DatabaseFigures &figures,
 		for (const std::string &name : collections)
 			telemetry::add(pending, static_cast<double>(counts[name]), {{"id", name}});
 	}
+	auto recall = telemetry::gauges("collection_expected_recall", "mean recall of a search without parameters");
+	auto target = telemetry::gauges("collection_target_recall", "recall that such a search should reach");
+	for (const model::VectorRecall &found : figures.recalls.value_or(model::VectorRecalls())) {
+		telemetry::add(recall, found.worst.recall, {{"id", found.collection}, {"vector", found.vector}});
+		telemetry::add(target, found.worst.target, {{"id", found.collection}, {"vector", found.vector}});
+	}
 	return {
-		pending, connections,
+		pending,
+		recall,
+		target,
+		connections,
 		telemetry::gauge("postgres_connections_max", "connections that the pools may have", figures.connections.most),
 		statement_family(figures.statements)};
 }

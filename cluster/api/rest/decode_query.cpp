@@ -286,6 +286,14 @@ model::SearchParams decode_search_params(const Node &node)
 	params.max_sparse_dims = optional_at_least(node, "max_sparse_dims", 1);
 	if (params.exact && params.max_sparse_dims)
 		node.within("max_sparse_dims").violation("cannot be used together with `exact`");
+	if (const auto target = node.field("target_recall")) {
+		params.target_recall = target->number_between(0, 1);
+		if (target->number() == 0)
+			target->violation("value 0 invalid, must be larger than 0");
+		if (params.max_sparse_dims)
+			target->violation("cannot be used together with `max_sparse_dims`");
+		params.exact = params.exact || params.target_recall == 1;
+	}
 	return params;
 }
 

@@ -56,6 +56,7 @@ void write_built_index(JsonWriter &out, const model::BuiltIndex &index)
 	out.name("pending_rows");
 	index.pending_rows ? out.unsigned_integer(*index.pending_rows) : out.null();
 	out.raw("stats", index.stats.value_or("null"));
+	out.raw("recall", index.recall.value_or("null"));
 }
 
 void write_build_progress(JsonWriter &out, const model::BuildProgress &progress)
@@ -82,7 +83,8 @@ void write_index_health(JsonWriter &out, const model::IndexHealth &index)
 	if (index.built)
 		write_built_index(out, *index.built);
 	else
-		write_nulls(out, {"index", "method", "definition", "bytes", "valid", "scans", "pending_rows", "stats"});
+		write_nulls(out,
+					{"index", "method", "definition", "bytes", "valid", "scans", "pending_rows", "stats", "recall"});
 	out.end_object();
 }
 

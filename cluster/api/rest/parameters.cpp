@@ -78,6 +78,17 @@ std::optional<uint64_t> query_integer(const Call &call, std::string_view name, u
 	return number;
 }
 
+std::optional<double> query_fraction(const Call &call, std::string_view name)
+{
+	const std::string *value = call.query(name);
+	if (!value)
+		return std::nullopt;
+	const auto number = model::parse_number<double>(*value);
+	if (number && *number >= 0 && *number <= 1)
+		return number;
+	cannot_parse(name, *value, "a number from 0 to 1");
+}
+
 model::UpdateParams update_params(const Call &call)
 {
 	model::UpdateParams params;

@@ -18,5 +18,6 @@ model::UpdateParams update_params(const Call &call); /* wait, ordering, timeout 
 model::ReadParams read_params(const Call &call);     /* consistency, timeout */
 bool query_flag(const Call &call, std::string_view name, bool when_absent);
 std::optional<uint64_t> query_integer(const Call &call, std::string_view name, uint64_t minimum);
+std::optional<double> query_fraction(const Call &call, std::string_view name); /* from 0 to 1 */
 
 } /* namespace vecext::api::rest */

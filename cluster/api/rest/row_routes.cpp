@@ -30,7 +30,9 @@ Answer read_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 {
 	model::ReadParams params = read_params(call);
 	params.patience.gone = call.request.hang_up ? call.request.hang_up->watch() : nullptr;
-	const auto query = std::make_shared<const model::RowQuery>(call.request.body);
+	const model::RecallAim aim{query_fraction(call, "target_recall").value_or(0),
+							   query_flag(call, "raise_ef_search", false)};
+	const auto query = std::make_shared<const model::RowQuery>(call.request.body, aim);
 	return {Answer::kBare, dispatcher.read_rows(collection_of(call), query, params), 200, "application/octet-stream"};
 }
 

@@ -222,6 +222,8 @@ shard::ShardSchema schema_of(const StoredCollection &stored)
 	schema.payload_indexes = stored.payload_indexes;
 	schema.indexing_threshold_kb = indexing_threshold(stored.config).value_or(0);
 	schema.revision = stored.revision;
+	const auto &strict = stored.config.strict_mode;
+	schema.may_raise_ef = !(strict && strict->enabled.value_or(false) && strict->search_max_hnsw_ef);
 	schema.shape.attached = stored.attached;
 	for (shard::VectorColumn &vector : schema.vectors)
 		if (stored.attached && vector.sparse)

@@ -393,6 +393,12 @@ void StrictMode::check_params(const model::SearchParams &params) const
 		check_at_most("oversampling", *params.quantization->oversampling, limits_->search_max_oversampling);
 	if (params.hnsw_ef)
 		check_at_most("hnsw_ef", *params.hnsw_ef, limits_->search_max_hnsw_ef);
+	if (params.target_recall && limits_->search_allow_exact == false)
+		refuse("Exact search disabled!", "A target_recall can need an exact search. Use hnsw_ef instead.");
+	if (params.target_recall && limits_->search_max_hnsw_ef)
+		refuse("A target_recall can exceed the limit of " + std::to_string(*limits_->search_max_hnsw_ef) +
+				   " for \"hnsw_ef\"",
+			   "Use hnsw_ef instead.");
 	check_exact(params.exact);
 	if (params.idf)
 		check_retrieve_filter(params.idf->corpus);

@@ -150,6 +150,11 @@ private:
 		if (level.params && level.params->idf && vector.sparse && !vector.uses_idf())
 			throw invalid_query("search param `idf` requires a sparse vector with the `idf` modifier, which vector \"" +
 								vector.name + "\" is not");
+		const bool needs_curve =
+			level.params && level.params->target_recall && !level.params->exact && level.prefetch.empty();
+		if (needs_curve && vector.params.multivector && vector.has_graph())
+			throw invalid_query("search param `target_recall` does not work with the index of multivector \"" +
+								vector.name + "\". Use `hnsw_ef`");
 		SearchStep search{&vector, scorer_of(*level.query, {inputs_, level.lookup_from, vector})};
 		if (const auto *nearest = std::get_if<model::NearestQuery>(&*level.query); nearest && nearest->mmr)
 			return MmrStep{std::move(search), nearest->mmr->diversity.value_or(kDefaultDiversity),

@@ -61,6 +61,17 @@ uint64_t ef_of(const model::SearchParams &params, const shard::VectorColumn &vec
 	return std::max(params.hnsw_ef.value_or(vector.hnsw.ef_construct), sought);
 }
 
+/* Without hnsw_ef, the default aim can only raise the usual ef, but a target can also lower it. */
+void choose_effort(const model::SearchParams &params, const shard::ShardSchema &schema,
+				   const shard::VectorColumn &vector, uint64_t sought, shard::VectorSearch *search)
+{
+	const uint64_t least_with_target = search->filter ? 40 : 10; /* as in SQL without hnsw.ef_search */
+	search->ef = ef_of(params, vector, sought);
+	search->aim = {params.target_recall.value_or(0), !params.hnsw_ef && schema.may_raise_ef};
+	if (params.target_recall)
+		search->ef_with_target = std::max(params.hnsw_ef.value_or(least_with_target), sought);
+}
+
 std::vector<model::PointId> ids_of(const std::vector<ScoredList> &lists)
 {
 	std::set<model::PointId> ids;
@@ -137,7 +148,8 @@ struct OnShards {
 		search.limit = limit;
 		search.offset = offset;
 		search.exact = stage.params.exact || among_candidates || reads.searches_exactly(*step.vector);
-		search.ef = ef_of(stage.params, *step.vector, points_sought(stage, saturating_sum(limit, offset)));
+		choose_effort(stage.params, reads.schema(), *step.vector, points_sought(stage, saturating_sum(limit, offset)),
+					  &search);
 		if (const auto &quantization = stage.params.quantization) {
 			search.rescore = quantization->ignore ? true : quantization->rescore;
 			search.oversampling = quantization->oversampling;

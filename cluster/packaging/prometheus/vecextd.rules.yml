@@ -79,6 +79,14 @@ groups:
         annotations:
           summary: "Points of {{ $labels.id }} arrive faster than {{ $labels.instance }} merges them."
 
+      # The measurement has an error of about 0.01.
+      - alert: RecallFallsShort
+        expr: collection_expected_recall < collection_target_recall - 0.01
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "Searches of {{ $labels.id }} on {{ $labels.instance }} have a recall of {{ $value | humanizePercentage }}."
+
       # The extra hour lets a daily snapshot be late.
       - alert: OldSnapshot
         expr: time() - (snapshot_last_success_timestamp_seconds > 0) > 86400

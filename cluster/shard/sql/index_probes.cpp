@@ -36,6 +36,25 @@ LEFT JOIN pg_stat_progress_create_index p
 LATERAL (SELECT i.indisvalid AND (pg_has_role(c.relowner, 'USAGE') OR pg_has_role('pg_read_all_stats', 'USAGE'))) AS r (may_read)
 ORDER BY n.place)";
 
+/* At most one row. The function is strict, so it skips an index that it would refuse. */
+constexpr char kRecallStatsSql[] = R"(SELECT {columns} FROM hnsw_recall_stats((
+	SELECT c.oid FROM pg_class c JOIN pg_index i ON i.indexrelid = c.oid JOIN pg_am a ON a.oid = c.relam
+	WHERE c.oid = to_regclass($1::text) AND c.relkind = 'i' AND i.indisvalid AND a.amname = 'hnsw'
+		AND (pg_has_role(c.relowner, 'USAGE') OR pg_has_role('pg_read_all_stats', 'USAGE')))::regclass, 10) AS s
+WHERE s.expected_recall IS NOT NULL AND s.measured_at IS NOT NULL)";
+
+/* A search that may not raise its ef has no target. It is compared with the default one. */
+constexpr char kExpectedRecallColumns[] = "s.expected_recall, coalesce(s.target_recall, 0.95)";
+
+/* The curve of pages stands in for a copy that is not measured yet. */
+constexpr char kRecallCurveColumn[] = R"(json_build_object('graph', s.graph, 'target_recall', s.target_recall,
+	'hnsw_ef', s.ef_search, 'expected_recall', s.expected_recall, 'measured_at', s.measured_at, 'stale', s.stale,
+	'curve', ARRAY(SELECT json_build_object('limit', p.k, 'hnsw_ef', p.ef_search, 'recall', p.recall)
+		FROM hnsw_recall_curve(to_regclass($1::text)) AS p
+		WHERE p.graph = CASE WHEN s.graph IN (SELECT graph FROM hnsw_recall_curve(to_regclass($1::text)))
+			THEN s.graph ELSE 'pages' END
+		ORDER BY p.k, p.ef_search))::text)";
+
 enum ProbeColumn : uint8_t {
 	kTableBytesColumn,
 	kMethodColumn,
@@ -90,6 +109,20 @@ postgres::Result with_indexes_fixed(postgres::Connection &connection, const std:
 	return connection.execute_all(statements, deadline);
 }
 
+/* Also gives the connection the settings of a search without parameters. */
+postgres::Statement prepare_recall_stats(const char *columns, const std::string &index, const ShardSchema &schema,
+										 const VectorColumn &vector, postgres::Connection *connection)
+{
+	VectorSearch search;
+	search.ef = std::max<uint64_t>(vector.hnsw.ef_construct, 10);
+	search.aim.raises_ef = schema.may_raise_ef;
+	apply_search_settings(vector, search, connection->extension(), connection);
+	postgres::Statement probe{postgres::Parameters(connection->types()),
+							  fmt::format(fmt::runtime(kRecallStatsSql), fmt::arg("columns", columns))};
+	probe.parameters.add_text(index);
+	return probe;
+}
+
 } /* namespace */
 
 ProbedTable probe_indexes(postgres::Pool &pool, const std::string &table, const std::vector<std::string> &names,
@@ -114,10 +147,12 @@ std::vector<double> probe_recall(postgres::Pool &pool, const std::string &table,
 								 model::Deadline deadline)
 {
 	postgres::Statement probe{postgres::Parameters(pool.types())};
-	probe.sql =
-		fmt::format("SELECT {}({}::regclass, {}, {})", vector.varies_in_size() ? "inverted_recall" : "hnsw_recall",
-					probe.parameters.add_text(index), request.sample, request.limit);
+	const std::string arguments =
+		fmt::format("{}::regclass, {}, {}", probe.parameters.add_text(index), request.sample, request.limit);
 	const auto measure = [&](uint32_t ef) {
+		/* As an argument, the ef wins over the index's option target_recall. */
+		probe.sql = vector.varies_in_size() ? fmt::format("SELECT inverted_recall({})", arguments)
+											: fmt::format("SELECT hnsw_recall({}, {})", arguments, ef);
 		VectorSearch search;
 		search.ef = ef;
 		const postgres::Result result = pool.run(deadline, [&](postgres::Connection &connection) {
@@ -136,6 +171,35 @@ std::vector<double> probe_recall(postgres::Pool &pool, const std::string &table,
 		recall.push_back(measured[ef]);
 	}
 	return recall;
+}
+
+std::optional<model::ExpectedRecall> probe_expected_recall(postgres::Pool &pool, const std::string &index,
+														   const ShardSchema &schema, const VectorColumn &vector,
+														   model::Deadline deadline)
+{
+	return pool.run(deadline, [&](postgres::Connection &connection) -> std::optional<model::ExpectedRecall> {
+		if (!connection.extension().aims_at_recall)
+			return std::nullopt;
+		const auto probe = prepare_recall_stats(kExpectedRecallColumns, index, schema, vector, &connection);
+		const postgres::Result result = connection.execute(probe.sql, probe.parameters, deadline);
+		if (result.rows() == 0)
+			return std::nullopt;
+		return model::ExpectedRecall{postgres::read_float8(result.bytes(0, 0)),
+									 postgres::read_float8(result.bytes(0, 1))};
+	});
+}
+
+std::optional<std::string> probe_recall_curve(postgres::Pool &pool, const std::string &table, const std::string &index,
+											  const ShardSchema &schema, const VectorColumn &vector,
+											  model::Deadline deadline)
+{
+	return pool.run(deadline, [&](postgres::Connection &connection) -> std::optional<std::string> {
+		if (!connection.extension().aims_at_recall)
+			return std::nullopt;
+		const auto probe = prepare_recall_stats(kRecallCurveColumn, index, schema, vector, &connection);
+		const postgres::Result result = with_indexes_fixed(connection, table, probe, deadline);
+		return result.rows() > 0 ? std::optional(result.text(0, 0)) : std::nullopt;
+	});
 }
 
 } /* namespace vecext::shard */

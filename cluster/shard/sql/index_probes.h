@@ -5,6 +5,7 @@
  */
 #pragma once
 
+#include "model/database_figures.h"
 #include "model/inspection.h"
 #include "postgres/pool.h"
 #include "shard/shard_schema.h"
@@ -29,5 +30,15 @@ ProbedTable probe_indexes(postgres::Pool &pool, const std::string &table, const 
 std::vector<double> probe_recall(postgres::Pool &pool, const std::string &table, const std::string &index,
 								 const VectorColumn &vector, const model::RecallRequest &request,
 								 model::Deadline deadline);
+
+/* Both read what the graph of a dense vector has measured itself, and apply it to a search for ten points without
+ * parameters. They return nothing if it is not measured, if our role may not see that, or if the extension is too
+ * old. The second gives model::BuiltIndex::recall. */
+std::optional<model::ExpectedRecall> probe_expected_recall(postgres::Pool &pool, const std::string &index,
+														   const ShardSchema &schema, const VectorColumn &vector,
+														   model::Deadline deadline);
+std::optional<std::string> probe_recall_curve(postgres::Pool &pool, const std::string &table, const std::string &index,
+											  const ShardSchema &schema, const VectorColumn &vector,
+											  model::Deadline deadline);
 
 } /* namespace vecext::shard */

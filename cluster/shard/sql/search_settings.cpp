@@ -20,7 +20,7 @@ void set_search_parameters(const VectorSearch &search, postgres::Connection *con
 {
 	const bool goes_on = std::holds_alternative<GroupFill>(search.sieve);
 	connection->set("hnsw.iterative_scan", goes_on ? "relaxed_order" : "off");
-	connection->set("hnsw.ef_search", std::to_string(std::clamp(search.ef, kMinEf, kMaxEf)));
+	apply_effort(least_ef(search, connection->extension()), search.aim, connection);
 	connection->set("hnsw.rescore", !search.rescore ? "auto" : *search.rescore ? "on" : "off");
 	connection->set("hnsw.oversampling",
 					fmt::to_string(std::min(search.oversampling.value_or(kDefaultOversampling), kMaxOversampling)));
@@ -35,6 +35,22 @@ void set_candidates(const VectorSearch &search, postgres::Connection *connection
 }
 
 } /* namespace */
+
+uint64_t least_ef(const VectorSearch &search, const postgres::Extension &extension)
+{
+	const bool has_target = extension.aims_at_recall && search.aim.target > 0;
+	return std::clamp(has_target ? search.ef_with_target : search.ef, kMinEf, kMaxEf);
+}
+
+void apply_effort(uint64_t ef, const model::RecallAim &aim, postgres::Connection *connection)
+{
+	constexpr double kLeastTarget = 0.001; /* SET refuses a denormal number */
+	connection->set("hnsw.ef_search", std::to_string(std::clamp(ef, kMinEf, kMaxEf)));
+	if (!connection->extension().aims_at_recall)
+		return;
+	connection->set("hnsw.target_recall", aim.target > 0 ? fmt::to_string(std::max(aim.target, kLeastTarget)) : "0");
+	connection->set("hnsw.raise_ef_search", aim.raises_ef ? "on" : "off");
+}
 
 /* An index puts the NaN of a zero norm last, where Qdrant scores it as 0. By a context, most points tie
  * and would be scored twice. */

@@ -17,6 +17,12 @@ inline constexpr double kMaxOversampling = 100;
 void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension,
 						   postgres::Connection *connection);
 
+/* The part of those that sets the effort in a graph. An extension before 0.4.0 gets only the ef. */
+void apply_effort(uint64_t ef, const model::RecallAim &aim, postgres::Connection *connection);
+
+/* The hnsw.ef_search of a search. The index may raise it to reach the aim. */
+uint64_t least_ef(const VectorSearch &search, const postgres::Extension &extension);
+
 /* Whether these settings make the vector's index answer an exact search. */
 bool is_exact_in_index(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension);
 

@@ -22,6 +22,8 @@ void encode_built(const model::BuiltIndex &index, inspection::Index::Built *mess
 		message->set_pending_rows(*index.pending_rows);
 	if (index.stats)
 		message->set_stats(*index.stats);
+	if (index.recall)
+		message->set_recall(*index.recall);
 }
 
 model::BuiltIndex decode_built(const inspection::Index::Built &message)
@@ -33,7 +35,8 @@ model::BuiltIndex decode_built(const inspection::Index::Built &message)
 			message.scans(),
 			message.is_valid(),
 			message.has_pending_rows() ? std::optional(message.pending_rows()) : std::nullopt,
-			message.has_stats() ? std::optional(message.stats()) : std::nullopt};
+			message.has_stats() ? std::optional(message.stats()) : std::nullopt,
+			message.has_recall() ? std::optional(message.recall()) : std::nullopt};
 }
 
 void encode_health(const model::IndexHealth &index, inspection::Index *message)

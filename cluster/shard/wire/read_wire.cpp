@@ -164,6 +164,17 @@ template <class Search> void decode_any_search(const pb::Search &message, Search
 		search->idf_corpus = std::make_shared<const model::Filter>(wire::decode_filter(message.idf_corpus()));
 }
 
+void encode_aim(const model::RecallAim &aim, pb::Read *read)
+{
+	read->set_target_recall(aim.target);
+	read->set_raises_ef(aim.raises_ef);
+}
+
+model::RecallAim decode_aim(const pb::Read &read)
+{
+	return {read.target_recall(), read.raises_ef()};
+}
+
 /* The details of a read are its members other than filter, limit, selection and ids. */
 
 void encode_details(const VectorSearch &search, pb::Read *read)
@@ -173,6 +184,8 @@ void encode_details(const VectorSearch &search, pb::Read *read)
 	message->mutable_scorer()->set_kind(kScorerKinds.at(search.scorer.index()));
 	std::visit(ScorerEncoder{message->mutable_scorer()}, search.scorer);
 	message->set_ef(search.ef);
+	encode_aim(search.aim, read);
+	message->set_ef_with_target(search.ef_with_target);
 	if (search.rescore)
 		message->set_rescore(*search.rescore);
 	if (search.oversampling)
@@ -187,6 +200,8 @@ void decode_details(const pb::Read &read, VectorSearch *search)
 	search->vector = message.vector();
 	search->scorer = decode_scorer(message.scorer());
 	search->ef = message.ef();
+	search->aim = decode_aim(read);
+	search->ef_with_target = message.ef_with_target();
 	if (message.has_rescore())
 		search->rescore = message.rescore();
 	if (message.has_oversampling())
@@ -309,6 +324,7 @@ void decode_details(const pb::Read &message, ChangesRead *read)
 void encode_details(const RowRead &read, pb::Read *message)
 {
 	message->set_row_query(read.query->message);
+	encode_aim(read.query->aim, message);
 	message->set_shard_key(read.key);
 	if (read.from)
 		message->set_from_id(wire::encode_id(*read.from));
@@ -317,7 +333,7 @@ void encode_details(const RowRead &read, pb::Read *message)
 void decode_details(const pb::Read &message, RowRead *read)
 {
 	try {
-		read->query = std::make_shared<const model::RowQuery>(message.row_query());
+		read->query = std::make_shared<const model::RowQuery>(message.row_query(), decode_aim(message));
 	} catch (const model::Error &error) {
 		throw wire::malformed(error.what());
 	}

@@ -1,8 +1,9 @@
-# inspect_indexes.py: GET .../inspect/indexes and POST .../inspect/recall, on one node and in a cluster.
+# inspect_indexes.py: .../inspect/indexes, .../inspect/recall and target_recall, on one node and in a cluster.
 # VECEXTD_BEFORE names a vecextd without these routes, which then joins the cluster too.
 
 import os
 import random
+import re
 import time
 
 import pytest
@@ -11,7 +12,7 @@ from peers import open_transaction, wait_for_agreement, wait_until
 from tokens import signed_token
 
 KEY, READ_KEY = "key-of-managers", "key-of-readers"
-POINTS, SIZE = 3000, 32
+POINTS, SIZE = 3000, 80
 INDEXED = {"optimizers_config": {"indexing_threshold": 1}, "hnsw_config": {"full_scan_threshold": 10}}
 WEAK_GRAPH = {"size": SIZE, "distance": "Euclid", "hnsw_config": {"m": 4, "ef_construct": 8}}
 INDEXES, RECALL = "/collections/{}/inspect/indexes", "/collections/{}/inspect/recall"
@@ -25,7 +26,7 @@ def dense(size=SIZE):
 def create(peer, name, points=POINTS, **config):
     peer.put(f"/collections/{name}", {"vectors": WEAK_GRAPH} | INDEXED | config)
     if points:
-        batch = [{"id": i, "vector": dense()} for i in range(points)]
+        batch = [{"id": i, "vector": dense(), "payload": {"group": 1}} for i in range(points)]
         peer.put(f"/collections/{name}/points?wait=true", {"points": batch})
 
 
@@ -48,6 +49,33 @@ def recall(peer, name, **body):
 
 def refused(answer, status, text):
     assert answer.status == status and text in answer.error, answer
+
+
+QUERIES = [[round(source.gauss(0, 1), 3) for _ in range(SIZE)] for source in map(random.Random, range(40))]
+
+
+def nearest(peer, name, **params):
+    """Pairs of a query's number and an id that it found."""
+    searches = [{"query": query, "params": params} for query in QUERIES]
+    answers = peer.post(f"/collections/{name}/points/query/batch", {"searches": searches})
+    return {(number, point["id"]) for number, answer in enumerate(answers) for point in answer["points"]}
+
+
+def expect_targets_to_hold(peer, name):
+    """Returns the exact answer. The margins are those of 400 results."""
+    exact = nearest(peer, name, exact=True)
+    for params, least, most in (
+        ({"target_recall": 1}, 1, 1),
+        ({"target_recall": 0.999}, 0.98, 1),
+        ({"target_recall": 0.75}, 0.68, 0.95),
+        ({"target_recall": 0.999, "hnsw_ef": 10}, 0.98, 1),
+        ({"target_recall": 1e-320, "hnsw_ef": 1000}, 0.92, 1),
+        ({}, 0.92, 1),
+    ):
+        found = len(nearest(peer, name, **params) & exact) / len(exact)
+        assert least <= found <= most, (params, found)
+        assert len(nearest(peer, name, hnsw_ef=10) & exact) < 0.92 * len(exact), f"{params} stayed in the pool"
+    return exact
 
 
 # ---- one node ----
@@ -145,6 +173,65 @@ def test_recall_grows_with_ef_and_is_that_of_hnsw_recall(node):
     assert 0.1 < low == below_limit < high - 0.05 and high > 0.9, (low, below_limit, high)
     by_sql = node.psql(f"SELECT hnsw_recall('{graph(node, 'c')['index']}', 100, 10, 10)")
     assert abs(low - float(by_sql)) < 0.03, (low, by_sql)
+
+
+def test_a_measured_index_shows_its_curve_and_reaches_a_target(node):
+    assert graph(node, "c")["recall"] is None
+    node.measure_recall("c")
+    shown = graph(node, "c")["recall"]
+    tap.same((shown["target_recall"], shown["stale"]), (0.95, False))
+    tap.same({point["limit"] for point in shown["curve"]}, {1, 10, 100})
+    assert shown["hnsw_ef"] > 10 and shown["expected_recall"] > 0.9, shown
+    expect_targets_to_hold(node, "c")
+    for params, least_ef in (({}, 100), ({"target_recall": 0.9}, 10)):
+        trace = node.post("/collections/mixed/inspect/query", {"query": [1] * 8, "using": "image", "params": params})
+        tap.same(re.findall(r"'vecext.hnsw_ef': (\d+)", str(trace)), [str(least_ef)])
+
+
+def test_every_route_takes_a_target(node):
+    hard = QUERIES[min(nearest(node, "c", exact=True) - nearest(node, "c", hnsw_ef=10))[0]]
+    grouped = {"group_by": "group", "group_size": 10, "limit": 1}
+
+    def answers(params):
+        query, search, recommend, discover = (
+            example | {"limit": 10, "params": params}
+            for example in ({"query": hard}, {"vector": hard}, {"positive": [1]}, {"target": 1})
+        )
+        requests = [("query", {"prefetch": query, "query": hard})]
+        for route, body in {"query": query, "search": search, "recommend": recommend, "discover": discover}.items():
+            requests += [(route, body), (f"{route}/batch", {"searches": [body]})]
+            requests += [(f"{route}/groups", body | grouped)] if route != "discover" else []
+        return [(route, node.request("POST", f"/collections/c/points/{route}", body)) for route, body in requests]
+
+    def ids(params):
+        return [(route, sorted(re.findall(r"'id': (\d+)", str(answer.body)))) for route, answer in answers(params)]
+
+    exact = ids({"exact": True})
+    assert all(len(found) >= 10 for _, found in exact) and ids({"hnsw_ef": 10}) != exact
+    tap.same(ids({"hnsw_ef": 10, "target_recall": 0.99999}), exact)
+    for target, status, text in ((0, 422, "value 0 invalid"), (95, 422, "value 95"), ("high", 400, "Format error")):
+        for _, answer in answers({"target_recall": target}):
+            refused(answer, status, text)
+    path, aimed = "/collections/mixed/points/query", {"query": 1, "params": {"target_recall": 0.9}}
+    refused(node.request("POST", path, aimed | {"using": "tokens"}), 400, 'multivector "tokens"')
+    for using in ("words", "plain"):
+        tap.same(len(node.post(path, aimed | {"using": using})["points"]), 10)
+
+
+def test_strict_mode_bounds_the_effort_and_the_metrics_show_the_shortfall(node):
+    aimed = {"prefetch": {"query": 1, "params": {"target_recall": 0.9}}, "query": 1}
+    for limits, text in (
+        ({"search_allow_exact": False}, "Exact search disabled"),
+        ({"search_allow_exact": True, "search_max_hnsw_ef": 16}, "limit of 16"),
+    ):
+        node.patch("/collections/c", {"strict_mode_config": {"enabled": True} | limits})
+        refused(node.request("POST", "/collections/c/points/query", aimed), 400, text)
+    tap.same(nearest(node, "c"), nearest(node, "c", hnsw_ef=10))
+    found = dict(re.findall(r'collection_(\w+)_recall{id="c",vector=""} (.*)', node.get("/metrics")))
+    expected = graph(node, "c")["recall"]["expected_recall"]
+    assert expected < 0.92 and abs(float(found["expected"]) - expected) < 1e-6, expected
+    tap.same(float(found["target"]), 0.95)
+    node.patch("/collections/c", {"strict_mode_config": {"enabled": False}})
 
 
 def test_recall_of_sparse_quantized_and_multivectors(node):
@@ -281,6 +368,25 @@ def test_each_peer_reports_all_replicas(peers):
         tap.same(places(measured["replicas"]), wanted)
         each = [replica["recall"][0] for replica in measured["replicas"]]
         assert 0.9 < min(each) - 1e-9 <= measured["recall"][0]["recall"] <= max(each) + 1e-9, measured
+
+
+def test_a_target_reaches_remote_shards_from_rest_and_sql(peers):
+    create(peers[0], "remote", shard_number=1)
+    (replica,) = replicas(peers[0], "remote")
+    next(peer for peer in peers if peer.id == replica["peer_id"]).measure_recall("remote")
+    other = next(peer for peer in peers if peer.id != replica["peer_id"])
+    assert graph(other, "remote")["recall"]["curve"]
+    exact = expect_targets_to_hold(other, "remote")
+    search = "SELECT {}, id FROM qdrant.remote ORDER BY vector <-> '{}' LIMIT 10;"
+    searches = "".join(search.format(number, query) for number, query in enumerate(QUERIES))
+    for settings, least, most in (
+        ("SET hnsw.ef_search = 10; SET hnsw.raise_ef_search = on;", 0.92, 1),
+        ("SET hnsw.ef_search = 10; SET hnsw.target_recall = 0.999;", 0.98, 1),
+        ("SET hnsw.ef_search = 10;", 0.1, 0.92),
+    ):
+        found = {tuple(map(int, row.split("|"))) for row in other.psql(settings + searches).split()}
+        assert least <= len(found & exact) / len(exact) <= most, (settings, len(found & exact))
+    refused(other.request("POST", "/collections/remote/rows?target_recall=nan"), 400, "`nan`")
 
 
 def expect_errors_of(peer, found, text):

@@ -305,6 +305,12 @@ class Peer:
         assert done.returncode == 0, f"{self}> {statement}: {done.stderr}"
         return done.stdout.rstrip("\n")
 
+    def measure_recall(self, collection):
+        """Has this peer's graphs measure their curves now, whatever their size."""
+        self.psql(f"""SELECT hnsw_merge(i), hnsw_measure(i)
+            FROM qdrant_storage.collection_indexes, to_regclass('qdrant_storage.' || index_name) AS i
+            WHERE name = '{collection}' AND definition LIKE '% USING hnsw %'""")
+
     def psql_error(self, statement):
         done = self._psql(statement)
         assert done.returncode != 0, f"{self}> {statement}: no error, but {done.stdout}"

@@ -118,6 +118,22 @@ def count_is_whole(peer):
     same(wait_until(lambda: peer.psql("SELECT count(*) FROM qdrant.spread")), "30")
 
 
+def targets_are_accepted(peers):
+    """The last peer is older, and searches with its usual ef."""
+    indexed = {"optimizers_config": {"indexing_threshold": 1}, "hnsw_config": {"full_scan_threshold": 10}}
+    path, query = "/collections/aimed", [0] * 64
+    peers[0].put(f"{path}?timeout=60", {"vectors": {"size": 64, "distance": "Euclid"}, "shard_number": 3} | indexed)
+    peers[0].put(f"{path}/points?wait=true", {"points": [{"id": i, "vector": [i] * 64} for i in range(300)]})
+    search = f"SELECT id FROM qdrant.aimed ORDER BY vector <-> '{query}' LIMIT 3"
+    for peer in peers:
+        found = peer.post(f"{path}/points/query", {"query": query, "limit": 3, "params": {"target_recall": 0.99}})
+        same([point["id"] for point in found["points"]], [0, 1, 2])
+        same([replica["error"] for replica in peer.get(f"{path}/inspect/indexes")["replicas"]], [None] * 3)
+        same(peer.psql(search), "0\n1\n2")
+    same(peers[0].psql(f"SET hnsw.target_recall = 0.99; {search}"), "0\n1\n2")
+    peers[0].delete(path)
+
+
 def main():
     with Cluster() as cluster:
         first = cluster.peer()
@@ -131,6 +147,7 @@ def main():
             cluster.case("two peers are upgraded", roll, app, peers[:2], new)
             for peer in (first, peers[2]):
                 cluster.case(f"SQL on {peer} reaches both versions", count_is_whole, peer)
+            cluster.case("a search with a target recall reaches both versions", targets_are_accepted, peers)
             cluster.case("shards fail over together beside an older peer", peer_is_given_up, peers)
             cluster.case("the last peer is upgraded", roll, app, peers[2:], new)
             cluster.case("all peers go back", roll, app, peers, old)

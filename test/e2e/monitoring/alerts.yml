@@ -148,6 +148,22 @@ tests:
           - exp_labels: {severity: warning, instance: bad, id: docs}
             exp_annotations: {summary: Points of docs arrive faster than bad merges them.}
 
+  - interval: 1m
+    input_series:
+      - {series: 'collection_expected_recall{instance="bad", id="docs", vector="image"}', values: 0.9x70}
+      - {series: 'collection_target_recall{instance="bad", id="docs", vector="image"}', values: 0.95x70}
+      - {series: 'collection_expected_recall{instance="close", id="docs"}', values: 0.945x70}
+      - {series: 'collection_target_recall{instance="close", id="docs"}', values: 0.95x70}
+      - {series: 'collection_expected_recall{instance="low target", id="docs"}', values: 0.9x70}
+      - {series: 'collection_target_recall{instance="low target", id="docs"}', values: 0.9x70}
+    alert_rule_test:
+      - {alertname: RecallFallsShort, eval_time: 50m}
+      - alertname: RecallFallsShort
+        eval_time: 65m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, id: docs, vector: image}
+            exp_annotations: {summary: Searches of docs on bad have a recall of 90%.}
+
   - interval: 5m
     input_series:
       - {series: 'snapshot_last_success_timestamp_seconds{instance="bad", id="docs"}', values: 1x312}

@@ -90,6 +90,12 @@ def fill(peer):
     peer.put("/collections/docs", {"vectors": vectors, "shard_number": 1, "replication_factor": 3})
     write(peer)
     peer.post("/collections/docs/snapshots")
+    indexed = {"optimizers_config": {"indexing_threshold": 1}, "hnsw_config": {"full_scan_threshold": 10}}
+    config = {"vectors": {"size": 16, "distance": "Euclid"}, "shard_number": 1, "replication_factor": 3}
+    peer.put("/collections/measured", config | indexed)
+    points = [{"id": i, "vector": [i % 20, i // 20] * 8} for i in range(300)]
+    peer.put("/collections/measured/points?wait=true", {"points": points})
+    peer.measure_recall("measured")
 
 
 def write(peer):

@@ -25,9 +25,9 @@ using std::literals::operator""sv;
 /* Calls `use` with all members of a struct. */
 template <class Struct, class Use> void with_members(Struct &value, const Use &use)
 {
-	if constexpr (requires { Struct{{}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}}; }) {
-		auto &[a, b, c, d, e, f, g, h, i, j, k, l] = value;
-		use(a, b, c, d, e, f, g, h, i, j, k, l);
+	if constexpr (requires { Struct{{}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}, {}}; }) {
+		auto &[a, b, c, d, e, f, g, h, i, j, k, l, m, n] = value;
+		use(a, b, c, d, e, f, g, h, i, j, k, l, m, n);
 	} else if constexpr (requires { Struct{{}, {}, {}, {}, {}, {}, {}, {}, {}}; }) {
 		auto &[a, b, c, d, e, f, g, h, i] = value;
 		use(a, b, c, d, e, f, g, h, i);
