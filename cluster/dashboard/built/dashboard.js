@@ -2295,8 +2295,19 @@ ${end}`);
       results: strict.max_query_limit ?? Infinity,
       seconds: strict.max_timeout ?? Infinity,
       ef: strict.search_max_hnsw_ef ?? 1e3,
+      mayRaiseEf: typeof strict.search_max_hnsw_ef !== "number",
       allowsExact: strict.search_allow_exact !== false
     };
+  }
+  var vectorIndexes = (replicas, vector) => replicas.flatMap(
+    ({ shard_id, indexes }) => indexes.filter(({ kind, name }) => name === vector && (kind === "dense" || kind === "multivector")).map((index) => ({ ...index, shard_id }))
+  );
+  function whyExact(info, replicas, vector) {
+    if (info.attached_table) return void 0;
+    const indexes = vectorIndexes(replicas, vector);
+    if (indexes.length === 0 || indexes.some((index) => index.is_searched)) return void 0;
+    const target = vectorsOf(info).find(({ name }) => name === vector), { m: m5, payload_m } = { ...info.config.hnsw_config, ...target && "params" in target && target.params.hnsw_config }, wantsGraph = Boolean(m5 || payload_m) && info.config.optimizer_config.indexing_threshold !== 0;
+    return wantsGraph && indexes.every(({ state }) => state === "ready") ? "The collection is too small for its index to be used, so searches are exact." : "The vector has no index in use, so searches are exact.";
   }
   var timeoutOf = (info, seconds = 30) => `?timeout=${Math.min(seconds, limitsOf(info).seconds)}`;
   function parseId(text2) {
@@ -8178,10 +8189,75 @@ ${end}`);
     return /* @__PURE__ */ a4($, { children: groups.map(([key, copies]) => /* @__PURE__ */ a4(Index, { collection, copies, deep: deep.get(key) }, key)) });
   }
 
+  // pages/indexes/curve.tsx
+  var distinct = (values) => [...new Set(values)].sort((a5, b4) => a5 - b4);
+  var placeOf = (value, from, to) => `${from === to ? 50 : 100 * (value - from) / (to - from)}%`;
+  function RecallCurve({
+    recall: { curve, hnsw_ef, expected_recall },
+    target
+  }) {
+    const limits = distinct(curve.map((point) => point.limit)), efs = curve.map((point) => point.hnsw_ef).concat(hnsw_ef ?? []), [left, right] = [Math.min(...efs), Math.max(...efs)], bottom = Math.floor(10 * Math.min(0.9, target, ...curve.map((point) => point.recall))) / 10;
+    const x4 = (ef) => placeOf(Math.log(ef), Math.log(left), Math.log(right)), y5 = (recall) => placeOf(recall, 1, bottom);
+    const ticks2 = Array.from({ length: Math.floor(Math.log2(right / left)) + 1 }, (_6, step) => left * 2 ** step);
+    return /* @__PURE__ */ a4("figure", { class: "curve", children: [
+      /* @__PURE__ */ a4("svg", { role: "img", "aria-label": "Recall against hnsw_ef", children: [
+        [0, 1, 2, 3, 4, 5].map((step) => bottom + (1 - bottom) * step / 5).map((recall) => /* @__PURE__ */ a4("g", { class: "grid", children: [
+          /* @__PURE__ */ a4("line", { x2: "100%", y1: y5(recall), y2: y5(recall) }),
+          /* @__PURE__ */ a4("text", { x: -10, y: y5(recall), dy: 4, "text-anchor": "end", children: percent(recall) })
+        ] }, recall)),
+        ticks2.map((ef) => /* @__PURE__ */ a4("text", { x: x4(ef), y: "100%", dy: 18, "text-anchor": "middle", children: ef }, ef)),
+        /* @__PURE__ */ a4("text", { x: "50%", y: "100%", dy: 34, "text-anchor": "middle", children: "hnsw_ef" }),
+        /* @__PURE__ */ a4("line", { class: "target", x2: "100%", y1: y5(target), y2: y5(target) }),
+        limits.map((limit) => /* @__PURE__ */ a4("g", { "data-limit": limit, children: curve.filter((point) => point.limit === limit).map((point, place, points2) => {
+          const next = points2[place + 1] ?? point;
+          return /* @__PURE__ */ a4("g", { children: [
+            /* @__PURE__ */ a4("title", { children: `${percent(point.recall)} at hnsw_ef ${point.hnsw_ef}` }),
+            /* @__PURE__ */ a4("line", { x1: x4(point.hnsw_ef), y1: y5(point.recall), x2: x4(next.hnsw_ef), y2: y5(next.recall) }),
+            /* @__PURE__ */ a4("circle", { cx: x4(point.hnsw_ef), cy: y5(point.recall), r: 3 })
+          ] }, point.hnsw_ef);
+        }) }, limit)),
+        hnsw_ef !== null && /* @__PURE__ */ a4("circle", { class: "default", cx: x4(hnsw_ef), cy: y5(expected_recall), r: 6 })
+      ] }),
+      /* @__PURE__ */ a4("figcaption", { children: [
+        limits.map((limit) => /* @__PURE__ */ a4("span", { children: [
+          /* @__PURE__ */ a4("b", { "data-limit": limit, children: "\u25CF" }),
+          " limit ",
+          limit
+        ] }, limit)),
+        /* @__PURE__ */ a4("span", { children: "- - target" }),
+        hnsw_ef !== null && /* @__PURE__ */ a4("span", { children: "\u25CB default search" })
+      ] })
+    ] });
+  }
+
   // pages/indexes/recall.tsx
   var EFS = [16, 32, 64, 128, 256];
   var ENOUGH = 0.95;
-  function Curve({ measured: { sample, limit, recall } }) {
+  var TOLERANCE = 0.01;
+  var targetOf = (recall) => recall.target_recall ?? ENOUGH;
+  var shortfallOf = (recall) => targetOf(recall) - recall.expected_recall;
+  function Expected({ indexes }) {
+    const measured = indexes.flatMap(({ shard_id, recall }) => recall ? { ...recall, shard_id } : []), [worst] = measured.sort((a5, b4) => shortfallOf(b4) - shortfallOf(a5));
+    if (indexes[0]?.kind !== "dense") return null;
+    if (!worst)
+      return /* @__PURE__ */ a4("p", { class: "muted", children: "The index has no curve yet. A shard measures it when it has 10,000 points and is searched." });
+    return /* @__PURE__ */ a4($, { children: [
+      /* @__PURE__ */ a4(Notice, { tone: "warn", children: shortfallOf(worst) > TOLERANCE && `The index falls short of ${percent(targetOf(worst))}. Raise its m and ef_construct.` }),
+      /* @__PURE__ */ a4(RecallCurve, { recall: worst, target: targetOf(worst) }),
+      /* @__PURE__ */ a4("p", { children: [
+        worst.hnsw_ef === null ? "A default search is exact." : `A default search uses hnsw_ef ${worst.hnsw_ef} and finds ${percent(worst.expected_recall)} of the 10 nearest points.`,
+        " ",
+        /* @__PURE__ */ a4("span", { class: "muted", children: [
+          "The figures are means for queries like the points, measured on ",
+          new Date(worst.measured_at).toLocaleString(),
+          ".",
+          worst.stale && " Many points have changed since then.",
+          indexes.length > 1 && ` Shard ${worst.shard_id} is shown, because it has the lowest recall.`
+        ] })
+      ] })
+    ] });
+  }
+  function Gauges({ measured: { sample, limit, recall } }) {
     if (recall.every((step) => step.recall === null)) return /* @__PURE__ */ a4("p", { class: "muted", children: "No point has this vector." });
     const enough = recall.find((step) => Number(step.recall) >= ENOUGH);
     return /* @__PURE__ */ a4($, { children: [
@@ -8204,7 +8280,10 @@ ${end}`);
       ] })
     ] });
   }
-  function Recall({ collection: { name, path, info } }) {
+  function Recall({
+    collection: { name, path, info },
+    replicas = []
+  }) {
     const names = vectorsOf(info).filter(({ kind }) => kind !== "sparse").map((vector) => vector.name), limits = limitsOf(info);
     const [using, setUsing] = s2(names[0] ?? ""), [measured, setMeasured] = s2({}), action = useAction();
     if (names.length === 0) return null;
@@ -8220,7 +8299,7 @@ ${end}`);
       });
     });
     const blocked = lack("write", name) ?? (limits.allowsExact ? void 0 : "Strict mode forbids the exact searches that this needs.");
-    const shown = Object.hasOwn(measured, using) && measured[using];
+    const shown = Object.hasOwn(measured, using) && measured[using], exactness = whyExact(info, replicas, using);
     const tools = /* @__PURE__ */ a4($, { children: [
       names.length > 1 && /* @__PURE__ */ a4(
         Select,
@@ -8235,7 +8314,8 @@ ${end}`);
     ] });
     return /* @__PURE__ */ a4(Card, { title: "Recall", tools, children: /* @__PURE__ */ a4("div", { class: "body stack", children: [
       /* @__PURE__ */ a4(Notice, { children: action.error }),
-      shown ? /* @__PURE__ */ a4(Curve, { measured: shown }) : /* @__PURE__ */ a4("p", { class: "muted", children: "Compare the index with exact searches, to choose hnsw_ef. On a large collection this takes minutes." })
+      exactness ? /* @__PURE__ */ a4("p", { children: exactness }) : /* @__PURE__ */ a4(Expected, { indexes: vectorIndexes(replicas, using) }),
+      shown ? /* @__PURE__ */ a4(Gauges, { measured: shown }) : /* @__PURE__ */ a4("p", { class: "muted", children: "Measure compares the index with exact searches now. On a large collection this takes minutes." })
     ] }) });
   }
 
@@ -8316,7 +8396,7 @@ ${end}`);
         health.data && /* @__PURE__ */ a4(Absences, { replicas: health.data.replicas }),
         /* @__PURE__ */ a4(Await, { of: health, rows: targetsOf(info).length + Object.keys(info.payload_schema).length, children: ({ replicas }) => /* @__PURE__ */ a4(IndexList, { collection, replicas, stats }) })
       ] }),
-      /* @__PURE__ */ a4(Recall, { collection }),
+      /* @__PURE__ */ a4(Recall, { collection, replicas: health.data?.replicas }),
       /* @__PURE__ */ a4(AnyPlan, { collection }),
       /* @__PURE__ */ a4(Card, { children: /* @__PURE__ */ a4("details", { class: "fold", children: [
         /* @__PURE__ */ a4("summary", { children: "Configuration" }),
@@ -9001,6 +9081,7 @@ ${end}`);
     );
     return Math.min(1e3, Math.max(limit, ef ?? usual));
   }
+  var raisesEf = ({ target, exact, ef }, info) => target.kind === "dense" && !exact && !ef && limitsOf(info).mayRaiseEf;
   function bodyOf(request) {
     const { target, filter, shard_key, limit, ef, exact } = request;
     const params = exact ? { exact } : ef ? { hnsw_ef: ef } : void 0;
@@ -9067,6 +9148,7 @@ ${end}`);
     approximate,
     exact,
     ef,
+    isRaised,
     error
   }) {
     const outcome = exact && compare(approximate.result.points, exact.result.points);
@@ -9082,7 +9164,7 @@ ${end}`);
         ),
         /* @__PURE__ */ a4(Stat, { label: "Approximate search", note: "time in the server", children: duration(approximate.time) }),
         /* @__PURE__ */ a4(Stat, { label: "Exact search", note: "time in the server", children: exact && duration(exact.time) }),
-        /* @__PURE__ */ a4(Stat, { label: "hnsw_ef", note: "more finds more, and takes longer", children: ef })
+        /* @__PURE__ */ a4(Stat, { label: "hnsw_ef", note: isRaised ? "or more, if the recall needs it" : "more finds more, and takes longer", children: ef })
       ] }),
       /* @__PURE__ */ a4("div", { class: "pair", children: [
         /* @__PURE__ */ a4(Card, { title: "Approximate", children: /* @__PURE__ */ a4(Hits, { points: approximate.result.points, marked: outcome?.wrong, mark: "too far" }) }),
@@ -9269,6 +9351,7 @@ ${end}`);
     return [
       exact && "-- coalesce() keeps the planner from using the approximate index.",
       ef && (target.kind === "multi" ? `SET inverted.candidates = ${10 * ef};` : `SET hnsw.ef_search = ${ef};`),
+      raisesEf(request, info) && "SET hnsw.raise_ef_search = on;",
       `SELECT id, ${ranking.score} AS score, payload`,
       `FROM ${view}`,
       `WHERE ${conditions.join("\n  AND ")}`,
@@ -9326,7 +9409,15 @@ ${end}`);
   function Searcher({ collection, first }) {
     const [question, setQuestion] = s2();
     const [wanted, setWay] = s2("both"), [view, setView] = s2("Results");
-    const hasChoice = question !== void 0 && isApproximate(question.target), { allowsExact } = limitsOf(collection.info);
+    const health = useLoad(
+      async (signal) => collection.info.attached_table ? void 0 : await get(
+        `${collection.path}/inspect/indexes${timeoutOf(collection.info, 5)}`,
+        signal
+      ),
+      []
+    );
+    const exactness = (target) => isApproximate(target) && whyExact(collection.info, health.data?.replicas ?? [], target.name), usesIndex = (target) => isApproximate(target) && !exactness(target);
+    const hasChoice = question !== void 0 && usesIndex(question.target), { allowsExact } = limitsOf(collection.info);
     const way = hasChoice && allowsExact ? wanted : "approximate";
     const request = A2(
       () => question && { ...question, ...scope(), exact: way === "exact" },
@@ -9364,6 +9455,7 @@ ${end}`);
         /* @__PURE__ */ a4("div", { class: "row", children: [
           /* @__PURE__ */ a4(Segments, { label: "View", value: view, options: ["Results", "Plan", "Code"], onChange: setView }),
           /* @__PURE__ */ a4(ExampleText, { collection, request }),
+          exactness(request.target) && /* @__PURE__ */ a4("span", { class: "muted", children: exactness(request.target) }),
           hasChoice && (allowsExact ? /* @__PURE__ */ a4(Select, { label: "Way of searching", value: way, options: WAYS, onChange: setWay }) : /* @__PURE__ */ a4("span", { class: "muted", children: "Strict mode forbids exact searches, so there is no recall." }))
         ] }),
         view === "Results" && /* @__PURE__ */ a4(Await, { of: main, rows: 8, children: (answer) => answer && (answer.way === "both" ? /* @__PURE__ */ a4(
@@ -9372,13 +9464,14 @@ ${end}`);
             approximate: answer.found,
             exact,
             ef: efOf(answer.request, collection.info),
+            isRaised: raisesEf(answer.request, collection.info),
             error: second.error
           }
         ) : /* @__PURE__ */ a4(
           SingleResult,
           {
             found: answer.found,
-            title: answer.way === "approximate" && isApproximate(answer.request.target) ? "Approximate" : "Exact"
+            title: answer.way === "approximate" && usesIndex(answer.request.target) ? "Approximate" : "Exact"
           }
         )) }),
         view === "Plan" && /* @__PURE__ */ a4(QueryPlan, { collection, body }),

@@ -67,7 +67,8 @@ def chunks(browser, node):
     browser.shows(".points td:last-child", ["manual-1.pdf"] * 10)
     browser.go(f"collections/chunks/search?like={points[0]['id']}")
     browser.sees(f"Similar to: {text_of(0)}")
-    browser.sees("nearest found")
+    browser.sees("too small for its index to be used")
+    browser.shows(".card h2", ["Exact"])
     browser.picture("chunks-search")
     assert set(browser.texts(".hits .title")) < set(map(text_of, range(30)))
     browser.click("Text")
@@ -76,6 +77,7 @@ def chunks(browser, node):
     browser.until(lambda: browser.texts(".hits .title")[:1] == [text_of(0)], "the hit of the sentence")
     browser.picture("sentence")
     browser.click("Indexes")
+    browser.sees("too small for its index to be used")
     browser.until(lambda: 0 < len(browser.find("textarea", "Query").get_attribute("value")) < 100, "a short example")
 
     browser.click("Settings")

@@ -165,6 +165,12 @@ def strict_mode(browser, node):
 
 def indexes(browser, node):
     browser.open(node.url, "collections/products/indexes")
+    browser.sees("The index has no curve yet")
+    node.measure_recall("products")
+    browser.click("Refresh")
+    browser.sees("A default search uses hnsw_ef 100")
+    curve = node.get("/collections/products/inspect/indexes")["replicas"][0]["indexes"][0]["recall"]["curve"]
+    tap.same(browser.run("return document.querySelectorAll('.curve [data-limit] circle').length"), len(curve))
     browser.click("Measure")
     browser.sees("The lowest hnsw_ef that reaches 95%")
     browser.picture("indexes")

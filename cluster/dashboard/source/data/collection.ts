@@ -1,6 +1,6 @@
 // collection.ts: what follows from a collection's configuration.
 import { Exact, isObject, type JsonObject } from "./json";
-import type { CollectionInfo, PointId, ShardKey, VectorParams } from "./types";
+import type { CollectionInfo, PointId, ReplicaHealth, ShardKey, VectorParams } from "./types";
 
 /** `name` is how requests call it, which may be an alias of `realName`. */
 export type Collection = {
@@ -52,8 +52,30 @@ export function limitsOf(info: CollectionInfo) {
 		results: strict.max_query_limit ?? Infinity,
 		seconds: strict.max_timeout ?? Infinity,
 		ef: strict.search_max_hnsw_ef ?? 1000,
+		mayRaiseEf: typeof strict.search_max_hnsw_ef !== "number",
 		allowsExact: strict.search_allow_exact !== false,
 	};
+}
+
+/** Each replica's index of a dense vector or a multivector. */
+export const vectorIndexes = (replicas: ReplicaHealth[], vector: string) =>
+	replicas.flatMap(({ shard_id, indexes }) =>
+		indexes
+			.filter(({ kind, name }) => name === vector && (kind === "dense" || kind === "multivector"))
+			.map((index) => ({ ...index, shard_id })),
+	);
+
+/** Why no search of the vector uses an approximate index, if that is so. */
+export function whyExact(info: CollectionInfo, replicas: ReplicaHealth[], vector: string) {
+	if (info.attached_table) return undefined; // PostgreSQL's planner decides
+	const indexes = vectorIndexes(replicas, vector);
+	if (indexes.length === 0 || indexes.some((index) => index.is_searched)) return undefined;
+	const target = vectorsOf(info).find(({ name }) => name === vector),
+		{ m, payload_m } = { ...info.config.hnsw_config, ...(target && "params" in target && target.params.hnsw_config) },
+		wantsGraph = Boolean(m || payload_m) && info.config.optimizer_config.indexing_threshold !== 0;
+	return wantsGraph && indexes.every(({ state }) => state === "ready")
+		? "The collection is too small for its index to be used, so searches are exact."
+		: "The vector has no index in use, so searches are exact.";
 }
 
 /** The query string that bounds a scan. */

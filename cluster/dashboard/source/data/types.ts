@@ -35,7 +35,8 @@ export type CollectionInfo = {
 			replication_factor: number;
 			sharding_method?: string;
 		};
-		hnsw_config: { ef_construct: number };
+		hnsw_config: { ef_construct: number; m: number; payload_m?: number };
+		optimizer_config: { indexing_threshold: number | null };
 		strict_mode_config?: {
 			enabled?: boolean;
 			max_query_limit?: number;
@@ -48,6 +49,15 @@ export type CollectionInfo = {
 
 export type Alias = { alias_name: string; collection_name: string };
 
+/** What an index has measured itself. All but the curve is about a search for ten points without parameters. */
+export type IndexRecall = {
+	target_recall: number | null;
+	hnsw_ef: number | null;
+	expected_recall: number;
+	measured_at: string;
+	stale: boolean;
+	curve: { limit: number; hnsw_ef: number; recall: number }[];
+};
 export type IndexHealth = {
 	kind: "dense" | "multivector" | "sparse" | "payload" | "bm25";
 	name: string;
@@ -61,6 +71,7 @@ export type IndexHealth = {
 	scans: number | null;
 	pending_rows: number | null;
 	stats: JsonObject | null;
+	recall: IndexRecall | null;
 };
 export type ReplicaHealth = {
 	shard_id: number;

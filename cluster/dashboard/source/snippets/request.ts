@@ -1,5 +1,5 @@
 // request.ts: a search as the form describes it, and as the body of points/query.
-import type { Target } from "../data/collection";
+import { limitsOf, type Target } from "../data/collection";
 import type { Json } from "../data/json";
 import type { CollectionInfo, PointId } from "../data/types";
 
@@ -23,7 +23,7 @@ function queryOf({ target, example }: SearchRequest): Json {
 	return { text: example.text, model: target.kind === "text" ? undefined : (example.model ?? TEXT_MODEL) };
 }
 
-/** The hnsw_ef that the server uses, or 0 if the search is exact. */
+/** The least hnsw_ef that the server uses, or 0 if the search is exact. */
 export function efOf({ target, exact, ef, limit }: SearchRequest, info: CollectionInfo): number {
 	if (exact || !("params" in target)) return 0;
 	const usual = Math.max(
@@ -32,6 +32,10 @@ export function efOf({ target, exact, ef, limit }: SearchRequest, info: Collecti
 	);
 	return Math.min(1000, Math.max(limit, ef ?? usual));
 }
+
+/** Whether the index may take more than that, to reach its default recall. */
+export const raisesEf = ({ target, exact, ef }: SearchRequest, info: CollectionInfo) =>
+	target.kind === "dense" && !exact && !ef && limitsOf(info).mayRaiseEf;
 
 export function bodyOf(request: SearchRequest) {
 	const { target, filter, shard_key, limit, ef, exact } = request;

@@ -3,7 +3,7 @@ import { vectorsOf } from "../data/collection";
 import { isObject, type Json } from "../data/json";
 import type { CollectionInfo, VectorParams } from "../data/types";
 import { listOf } from "../filter/conditions";
-import { efOf, type SearchRequest } from "./request";
+import { efOf, raisesEf, type SearchRequest } from "./request";
 import { conditionSql } from "./sql_filter";
 import { columnOf, jsonLiteral, literal, viewOf } from "./sql_names";
 
@@ -110,6 +110,7 @@ export function sql(collection: string, info: CollectionInfo, request: SearchReq
 	return [
 		exact && "-- coalesce() keeps the planner from using the approximate index.",
 		ef && (target.kind === "multi" ? `SET inverted.candidates = ${10 * ef};` : `SET hnsw.ef_search = ${ef};`),
+		raisesEf(request, info) && "SET hnsw.raise_ef_search = on;",
 		`SELECT id, ${ranking.score} AS score, payload`,
 		`FROM ${view}`,
 		`WHERE ${conditions.join("\n  AND ")}`,

@@ -129,7 +129,7 @@ export function Indexes({ collection }: { collection: Collection }) {
 					{({ replicas }) => <IndexList collection={collection} replicas={replicas} stats={stats} />}
 				</Await>
 			</Card>
-			<Recall collection={collection} />
+			<Recall collection={collection} replicas={health.data?.replicas} />
 			<AnyPlan collection={collection} />
 			<Card>
 				<details class="fold">

@@ -1,18 +1,63 @@
-// recall.tsx: measures how many of the true neighbours an index finds at each hnsw_ef.
+// recall.tsx: how many of the true neighbours an index finds at each hnsw_ef, by its own curve and on request.
 import { useState } from "preact/hooks";
 import { lack } from "../../access";
 import { call } from "../../api";
-import { type Collection, limitsOf, timeoutOf, vectorLabel, vectorsOf } from "../../data/collection";
+import {
+	type Collection,
+	limitsOf,
+	timeoutOf,
+	vectorIndexes,
+	vectorLabel,
+	vectorsOf,
+	whyExact,
+} from "../../data/collection";
 import { percent } from "../../data/format";
+import type { IndexRecall, ReplicaHealth } from "../../data/types";
 import { useAction } from "../../hooks";
 import { Button, Select } from "../../parts/controls";
 import { Card, Meter, Notice } from "../../parts/layout";
+import { RecallCurve } from "./curve";
 
 type Measured = { sample: number; limit: number; recall: { hnsw_ef: number; recall: number | null }[] };
 const EFS = [16, 32, 64, 128, 256],
 	ENOUGH = 0.95;
 
-function Curve({ measured: { sample, limit, recall } }: { measured: Measured }) {
+/** As in the alert RecallFallsShort. */
+const TOLERANCE = 0.01;
+const targetOf = (recall: IndexRecall) => recall.target_recall ?? ENOUGH;
+const shortfallOf = (recall: IndexRecall) => targetOf(recall) - recall.expected_recall;
+
+/** Shows the replica with the greatest shortfall. */
+function Expected({ indexes }: { indexes: ReturnType<typeof vectorIndexes> }) {
+	const measured = indexes.flatMap(({ shard_id, recall }) => (recall ? { ...recall, shard_id } : [])),
+		[worst] = measured.sort((a, b) => shortfallOf(b) - shortfallOf(a));
+	if (indexes[0]?.kind !== "dense") return null;
+	if (!worst)
+		return (
+			<p class="muted">The index has no curve yet. A shard measures it when it has 10,000 points and is searched.</p>
+		);
+	return (
+		<>
+			<Notice tone="warn">
+				{shortfallOf(worst) > TOLERANCE &&
+					`The index falls short of ${percent(targetOf(worst))}. Raise its m and ef_construct.`}
+			</Notice>
+			<RecallCurve recall={worst} target={targetOf(worst)} />
+			<p>
+				{worst.hnsw_ef === null
+					? "A default search is exact."
+					: `A default search uses hnsw_ef ${worst.hnsw_ef} and finds ${percent(worst.expected_recall)} of the 10 nearest points.`}{" "}
+				<span class="muted">
+					The figures are means for queries like the points, measured on {new Date(worst.measured_at).toLocaleString()}.
+					{worst.stale && " Many points have changed since then."}
+					{indexes.length > 1 && ` Shard ${worst.shard_id} is shown, because it has the lowest recall.`}
+				</span>
+			</p>
+		</>
+	);
+}
+
+function Gauges({ measured: { sample, limit, recall } }: { measured: Measured }) {
 	if (recall.every((step) => step.recall === null)) return <p class="muted">No point has this vector.</p>;
 	const enough = recall.find((step) => Number(step.recall) >= ENOUGH);
 	return (
@@ -34,7 +79,13 @@ function Curve({ measured: { sample, limit, recall } }: { measured: Measured }) 
 	);
 }
 
-export function Recall({ collection: { name, path, info } }: { collection: Collection }) {
+export function Recall({
+	collection: { name, path, info },
+	replicas = [],
+}: {
+	collection: Collection;
+	replicas?: ReplicaHealth[];
+}) {
 	const names = vectorsOf(info)
 			.filter(({ kind }) => kind !== "sparse")
 			.map((vector) => vector.name),
@@ -57,7 +108,8 @@ export function Recall({ collection: { name, path, info } }: { collection: Colle
 		});
 	const blocked =
 		lack("write", name) ?? (limits.allowsExact ? undefined : "Strict mode forbids the exact searches that this needs.");
-	const shown = Object.hasOwn(measured, using) && measured[using];
+	const shown = Object.hasOwn(measured, using) && measured[using],
+		exactness = whyExact(info, replicas, using);
 	const tools = (
 		<>
 			{names.length > 1 && (
@@ -77,11 +129,12 @@ export function Recall({ collection: { name, path, info } }: { collection: Colle
 		<Card title="Recall" tools={tools}>
 			<div class="body stack">
 				<Notice>{action.error}</Notice>
+				{exactness ? <p>{exactness}</p> : <Expected indexes={vectorIndexes(replicas, using)} />}
 				{shown ? (
-					<Curve measured={shown} />
+					<Gauges measured={shown} />
 				) : (
 					<p class="muted">
-						Compare the index with exact searches, to choose hnsw_ef. On a large collection this takes minutes.
+						Measure compares the index with exact searches now. On a large collection this takes minutes.
 					</p>
 				)}
 			</div>

@@ -2,15 +2,15 @@
 
 import { useMemo, useState } from "preact/hooks";
 import { address } from "../../address";
-import { read } from "../../api";
-import { type Collection, limitsOf, type Target, targetsOf, timeoutOf } from "../../data/collection";
+import { get, read } from "../../api";
+import { type Collection, limitsOf, type Target, targetsOf, timeoutOf, whyExact } from "../../data/collection";
 import { stringify } from "../../data/json";
-import type { Point } from "../../data/types";
+import type { Point, ReplicaHealth } from "../../data/types";
 import { scope } from "../../filter/scope";
 import { useLoad } from "../../hooks";
 import { Segments, Select } from "../../parts/controls";
 import { Await, Card, Empty } from "../../parts/layout";
-import { bodyOf, efOf, type SearchRequest } from "../../snippets/request";
+import { bodyOf, efOf, raisesEf, type SearchRequest } from "../../snippets/request";
 import { pointChanges } from "../points/drawer";
 import { ExampleText } from "./example";
 import { isApproximate, type Question, SearchForm } from "./form";
@@ -28,7 +28,21 @@ function Searcher({ collection, first }: { collection: Collection; first: Target
 	const [question, setQuestion] = useState<Question>();
 	const [wanted, setWay] = useState<(typeof WAYS)[number][0]>("both"),
 		[view, setView] = useState<"Results" | "Plan" | "Code">("Results");
-	const hasChoice = question !== undefined && isApproximate(question.target),
+	// The indexes of an attached table can need manage access, and do not decide how it is searched.
+	const health = useLoad(
+		async (signal) =>
+			collection.info.attached_table
+				? undefined
+				: await get<{ replicas: ReplicaHealth[] }>(
+						`${collection.path}/inspect/indexes${timeoutOf(collection.info, 5)}`,
+						signal,
+					),
+		[],
+	);
+	const exactness = (target: Target) =>
+			isApproximate(target) && whyExact(collection.info, health.data?.replicas ?? [], target.name),
+		usesIndex = (target: Target) => isApproximate(target) && !exactness(target);
+	const hasChoice = question !== undefined && usesIndex(question.target),
 		{ allowsExact } = limitsOf(collection.info);
 	const way = hasChoice && allowsExact ? wanted : "approximate";
 	const request = useMemo(
@@ -72,6 +86,7 @@ function Searcher({ collection, first }: { collection: Collection; first: Target
 					<div class="row">
 						<Segments label="View" value={view} options={["Results", "Plan", "Code"]} onChange={setView} />
 						<ExampleText collection={collection} request={request} />
+						{exactness(request.target) && <span class="muted">{exactness(request.target)}</span>}
 						{hasChoice &&
 							(allowsExact ? (
 								<Select label="Way of searching" value={way} options={WAYS} onChange={setWay} />
@@ -88,14 +103,13 @@ function Searcher({ collection, first }: { collection: Collection; first: Target
 										approximate={answer.found}
 										exact={exact}
 										ef={efOf(answer.request, collection.info)}
+										isRaised={raisesEf(answer.request, collection.info)}
 										error={second.error}
 									/>
 								) : (
 									<SingleResult
 										found={answer.found}
-										title={
-											answer.way === "approximate" && isApproximate(answer.request.target) ? "Approximate" : "Exact"
-										}
+										title={answer.way === "approximate" && usesIndex(answer.request.target) ? "Approximate" : "Exact"}
 									/>
 								))
 							}

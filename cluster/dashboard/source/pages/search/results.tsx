@@ -54,9 +54,11 @@ export function Comparison({
 	approximate,
 	exact,
 	ef,
+	isRaised,
 	error,
 }: {
 	ef: number;
+	isRaised: boolean;
 	approximate: Found;
 	exact?: Found;
 	error?: string;
@@ -77,7 +79,7 @@ export function Comparison({
 				<Stat label="Exact search" note="time in the server">
 					{exact && duration(exact.time)}
 				</Stat>
-				<Stat label="hnsw_ef" note="more finds more, and takes longer">
+				<Stat label="hnsw_ef" note={isRaised ? "or more, if the recall needs it" : "more finds more, and takes longer"}>
 					{ef}
 				</Stat>
 			</div>
