@@ -9,6 +9,7 @@
 #include "hnsw/admin/recall_curves.h"
 
 extern "C" {
+#include "common/pg_prng.h"
 #include "utils/timestamp.h"
 }
 
@@ -22,13 +23,16 @@ namespace {
 
 constexpr uint32 kQueries = 1000, kQueriesWithoutScreen = 400;
 /* The recall of a hundred rows varies less between queries than that of ten. */
-constexpr uint32 kDeepQueries = 200;
+constexpr uint32 kDeepQueries = 160;
 
 /* Sums over queries. A query adds at most 1 to each. */
 struct Misses {
 	double rows, nearest, poor;
 
-	void operator+=(const Misses &more) { *this = {rows + more.rows, nearest + more.nearest, poor + more.poor}; }
+	void add(const Misses &more, double weight)
+	{
+		*this = {rows + weight * more.rows, nearest + weight * more.nearest, poor + weight * more.poor};
+	}
 };
 
 Misses misses_of(const pages::RecallHits &hits)
@@ -40,7 +44,22 @@ Misses misses_of(const pages::RecallHits &hits)
 struct OpenQuery {
 	uint32 number;
 	Misses misses;
+	double weight = 1; /* the queries that it stands for */
+	double priority = 0;
+
+	double size() const { return misses.rows + misses.nearest / 4; }
 };
+
+/* Moves `count` queries to the front, and prefers those that miss much (Duffield, Lund and Thorup, "Priority sampling
+ * for estimation of arbitrary subset sums", JACM 2007). */
+void thin_out(std::span<OpenQuery> open, uint32 count, pg_prng_state *random)
+{
+	for (OpenQuery &query : open)
+		query.priority = query.weight * query.size() / (1 - pg_prng_double(random));
+	std::ranges::sort(open, std::greater(), &OpenQuery::priority);
+	for (OpenQuery &query : open.first(count))
+		query.weight = std::max(query.weight, open[count].priority / query.size());
+}
 
 struct SeriesOfRank {
 	MissSeries rows, nearest, poor;
@@ -62,6 +81,8 @@ SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 count, uint64 no
 	constexpr double kFewMisses = 0.004;
 	const MissSeries empty = {static_cast<uint16>(k), {}};
 	SeriesOfRank series = {empty, empty, empty};
+	pg_prng_state random;
+	pg_prng_seed(&random, 1);
 	Misses shares = {1, 1, 1};
 	auto *open = static_cast<OpenQuery *>(palloc(count * sizeof(OpenQuery)));
 	for (uint32 i = 0; i < count; i++)
@@ -71,18 +92,19 @@ SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 count, uint64 no
 		if (run.ef > kMostEf || (step >= kLeastSteps && run.ef > nodes / kNodesPerEf) ||
 			(run.ef > kMaxEfSearch && shares.rows < kFewMisses))
 			break;
-		count = std::min(count, std::max(kEfOfAllQueries / run.ef, kFewestQueries));
+		if (const uint32 most = std::max(kEfOfAllQueries / run.ef, kFewestQueries); count > most)
+			thin_out({open, std::exchange(count, most)}, most, &random);
 		Misses before = {}, now = {};
 		for (OpenQuery &query : std::span(open, count)) {
-			before += query.misses;
+			before.add(query.misses, query.weight);
 			query.misses = misses_of(run.search(query.number, k));
-			now += query.misses;
+			now.add(query.misses, query.weight);
 		}
 		shares = next_shares(shares, before, now, k);
 		series.rows.append(run.corrected(shares.rows, k));
 		series.nearest.append(run.corrected(shares.nearest, k));
 		series.poor.append(shares.poor); /* such a query has not come near the hole */
-		const auto is_done = [](const OpenQuery &query) { return query.misses.rows + query.misses.nearest == 0; };
+		const auto is_done = [](const OpenQuery &query) { return query.size() == 0; };
 		count = std::remove_if(open, open + count, is_done) - open;
 	}
 	return series;

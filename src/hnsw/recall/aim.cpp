@@ -63,7 +63,7 @@ const MeasuredCurve *curve_in_use(Relation index, const MetaPage &meta, CurveKin
 
 EffortByRank effort_for_target(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target)
 {
-	constexpr float kMostPoorQueries = 0.012F;
+	constexpr float kMostPoorQueries = 0.008F;
 	if (target.recall == 0 || target.recall == 1)
 		return {};
 	const MeasuredCurve *measured = curve_in_use(index, meta, kind);
