@@ -3,6 +3,7 @@
 SET max_parallel_workers_per_gather = 0;
 SET max_parallel_maintenance_workers = 0;
 SET jit = off;
+SET hnsw.use_copy = off; -- a copy would arrive at some moment, and hide what pages cost
 CREATE FUNCTION unit(n int, dims int DEFAULT 32) RETURNS vector LANGUAGE sql IMMUTABLE AS $$
 	SELECT l2_normalize(array_agg((hashint4(n * 1000 + j % (dims / 4)) % 1000)::real ORDER BY j)::vector) FROM generate_series(1, dims) j $$;
 CREATE TABLE tickets (id int PRIMARY KEY, v vector(32), body text);

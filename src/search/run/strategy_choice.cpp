@@ -206,6 +206,9 @@ double learn_near_share(const Situation &situation, const Choice &choice, const 
 {
 	constexpr double kTelling = 3, kPart = 0.1, kNoChance = 8;
 	const double found = attempt.found, met = std::max(static_cast<double>(attempt.met), found);
+	/* A retry is given up when it has had bad luck, so the share that was learned before still counts a little. */
+	if (found >= kTelling && choice.near_share > 0)
+		return std::min((found + kTelling) / (met + kTelling / choice.near_share), 1.0);
 	if (found >= kTelling)
 		return found / met;
 	const double draw = situation.costs.record + situation.costs.fetch;
