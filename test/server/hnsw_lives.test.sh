@@ -9,9 +9,11 @@ export PYTHONDONTWRITEBYTECODE=1 OPENBLAS_NUM_THREADS=1
 # Embeds Debian's package descriptions with all-MiniLM-L6-v2, which comes from Hugging Face.
 embed_texts() {
 	HF_HOME=${HF_HOME:-$test_cache/models} HF_HUB_DISABLE_TELEMETRY=1 ORT_DISABLE_TELEMETRY=1 "$client_dir/bin/python" \
-		"$repo/bench/dense/texts.py" --rows 16000 --query-rows 1 --seed 1 --base base.fbin --queries queries.fbin
+		"$repo/bench/dense/texts.py" --rows 12000 --query-rows 1 --seed 1 --base base.fbin --queries queries.fbin
 }
 
+# Version 0.3.0 fails each of these: 5 by zero vectors, 50 by queries unlike the rows, 88 by ordered inserts and by
+# an often updated row, and 242 by outliers. A change to what lives draw needs new seeds that do the same.
 seeds="5 50 88 242" long=()
 if in_long_run "fresh lives, with large tables, real embeddings and targets of recall"; then
 	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)

@@ -100,6 +100,7 @@ struct Inserters {
 	Team &team;
 	std::atomic<uint64_t> &progress;
 	std::vector<std::unique_ptr<Linker>> linkers = std::vector<std::unique_ptr<Linker>>(team.threads());
+	std::atomic<bool> has_twins = false;
 
 	Linker &linker(int member)
 	{
@@ -109,8 +110,21 @@ struct Inserters {
 	}
 	void link(int member, uint32_t id, uint32_t place = kNoNode, uint32_t near = kNoNode)
 	{
-		linker(member).link(id, place, near);
+		if (is_twin(id))
+			has_twins = true;
+		else
+			linker(member).link(id, place, near);
 		progress.fetch_add(state.levels[0].record(id).header().row_count, std::memory_order_relaxed);
+	}
+	bool is_twin(uint32_t id) const { return state.levels[0].record(id).header().spare != 0; }
+	/* They come last, so that they crowd no other node's candidates. */
+	void link_twins()
+	{
+		if (has_twins)
+			team.for_each(state.linked, [&](int member, size_t i) {
+				if (const auto id = static_cast<uint32_t>(i); is_twin(id))
+					linker(member).link(id, kNoNode, kNoNode);
+			});
 	}
 };
 
@@ -485,6 +499,7 @@ Status GraphBuilder::link_pending(const Interrupts &interrupts, std::atomic<uint
 			link_all_at_once(inserters);
 		while (state.linked < state.levels[0].count)
 			link_round(inserters);
+		inserters.link_twins();
 		return connect_all(state, inserters.linker(0), interrupts) ? Status::ok() : cancelled();
 	} catch (const Team::Cancelled &) {
 		return cancelled();

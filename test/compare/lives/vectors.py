@@ -59,8 +59,8 @@ def in_order_of_arrival(choices: Choices, random: Random, values: np.ndarray) ->
 def random_vectors(choices: Choices, random: Random, is_long: bool) -> Vectors:
     shapes = {shape.__name__: shape for shape in [nested_clusters, mixtures, noise, *[embeddings] * is_long]}
     shape = shapes[choices.pick("shape", list(shapes))]
-    count = choices.pick("count", [8000, 24000] if is_long else [8000])
-    values = in_order_of_arrival(choices, random, shape(random, count, choices.pick("dimensions", [96, 256])))
+    count = choices.pick("most rows", [8000, 24000] if is_long else [8000])
+    values = in_order_of_arrival(choices, random, shape(random, count, choices.pick("dimensions, if free", [96, 256])))
     count, dims = values.shape
     spread = values.std(axis=0).mean()
 
