@@ -117,7 +117,7 @@ count-objects:
 	@echo $(words $(OBJS) $(WRAPPER))
 
 # A recall curve that arrives during a test would change its results.
-installcheck: export PGOPTIONS += -c hnsw.measure_recall=off
+installcheck: export PGOPTIONS += -c vecext.measure_recall=off
 installcheck: | $(BUILD)/regress
 $(BUILD)/regress:
 	mkdir -p $@

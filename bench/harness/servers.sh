@@ -6,7 +6,7 @@ chroot=build/pgvector
 
 # Measuring in the background would take CPU time, and change the default effort in the middle of a run.
 # test/harness/server.sh turns it off too.
-export VECEXT__POSTGRES__SETTINGS__HNSW__MEASURE_RECALL=off
+export VECEXT__POSTGRES__SETTINGS__VECEXT__MEASURE_RECALL=off
 
 start_server() {
 	local settings database

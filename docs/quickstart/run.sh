@@ -21,7 +21,7 @@ run_psql() { psql -Xq -v ON_ERROR_STOP=1 -P pager=off -P footer=off "$@"; }
 start_postgresql() {
 	STAGE_BIN=$(test/harness/stage.sh "$storage/postgresql")
 	export STAGE_BIN
-	$server start "$storage" hnsw.measure_recall=on
+	$server start "$storage" vecext.measure_recall=on
 	eval "$($server env "$storage")"
 	where=$($server where "$storage")
 }

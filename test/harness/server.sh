@@ -59,7 +59,7 @@ start() {
 	[ -e "$dir/data/PG_VERSION" ] || init
 	opts="-c listen_addresses='' -c unix_socket_directories='$(socket_dir "$dir")' -p $port"
 	# A curve that arrives in the middle of a test would change the effort of its searches. Older libraries have none.
-	! grep -qs hnsw.measure_recall "$("$bin/pg_config" --pkglibdir)/vecext.so" || set -- hnsw.measure_recall=off "$@"
+	! grep -qs vecext.measure_recall "$("$bin/pg_config" --pkglibdir)/vecext.so" || set -- vecext.measure_recall=off "$@"
 	for s in "$@"; do opts+=" -c '$s'"; done
 	as_server "$bin/pg_ctl" -D "$dir/data" -l "$dir/log" -w -t 300 -o "$opts" start >"$dir/start.log" 2>&1 ||
 		fail_with "$dir/start.log" <(tail -20 "$dir/log")

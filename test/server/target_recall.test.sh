@@ -4,7 +4,7 @@ STAGE_BIN=$("$(dirname "$0")/../harness/stage_injection.sh" "$(dirname "$0")/../
 export STAGE_BIN
 . "$(dirname "$0")/../harness/tap.sh"
 
-server_start main fsync=off jit=off autovacuum=off hnsw.measure_recall=on max_parallel_maintenance_workers=0
+server_start main fsync=off jit=off autovacuum=off vecext.measure_recall=on max_parallel_maintenance_workers=0
 # Random vectors make a small table as hard as a large one.
 sql "CREATE EXTENSION vecext; SELECT setseed(0.4);
 	CREATE FUNCTION noise() RETURNS vector RETURN (SELECT a || a
@@ -94,16 +94,16 @@ fi
 # The curve is stored.
 stored=$(curves)
 sql "CREATE TABLE flush_wal ()"
-server_crash main && server_start main fsync=off jit=off autovacuum=off hnsw.measure_recall=on
+server_crash main && server_start main fsync=off jit=off autovacuum=off vecext.measure_recall=on
 is "$(curves)" "$stored" "a crash keeps the curves"
-server_standby standby main fsync=off jit=off hnsw.measure_recall=on
+server_standby standby main fsync=off jit=off vecext.measure_recall=on
 at_least "$(recall "$pages" 10)" 0.935 "a standby uses them"
 is "$(sqlstate "SELECT hnsw_measure('item_v')")" 25006 "but cannot measure"
 use main
 sql "CREATE TABLE part AS SELECT id, ARRAY[id % 37, id % 41, id % 43]::vector(3) AS v FROM generate_series(1, 1200) id;
 	CREATE INDEX part_v ON part USING hnsw (v vector_l2_ops) WITH (target_recall = 0.9)"
 becomes f "an index with a target is measured after its build" stats "" stale part_v
-sql -c "SET hnsw.measure_recall = off; UPDATE part SET v = v + '[0.5,0,0]' WHERE id % 3 > 0" "VACUUM part"
+sql -c "SET vecext.measure_recall = off; UPDATE part SET v = v + '[0.5,0,0]' WHERE id % 3 > 0" "VACUUM part"
 is "$(stats "" stale part_v)" t "replacing most rows makes the curve stale"
 stale_after_vacuum() { sql "VACUUM part" && stats "" stale part_v; }
 becomes f "VACUUM renews it" stale_after_vacuum

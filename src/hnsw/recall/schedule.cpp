@@ -104,7 +104,10 @@ bool is_curve_stale(Relation index, const MetaPage &meta, CurveKind kind)
 	const MeasuredCurve &measured = meta.recall.curves[kind];
 	const auto removed = static_cast<int64>(meta.recall.removed_nodes - measured.removed_nodes);
 	const auto grown = static_cast<int64>(estimated_nodes(index, meta) - measured.nodes);
-	return 2 * std::max(removed, grown + removed) > static_cast<int64>(measured.nodes);
+	/* Searches allow for growth, but nothing predicts what repairs do to a graph. */
+	constexpr int64 kNodesPerAdded = 2, kNodesPerRemoved = 8;
+	return std::max(kNodesPerRemoved * removed, kNodesPerAdded * (grown + removed)) >
+		   static_cast<int64>(measured.nodes);
 }
 
 void measure_for_search(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target)
@@ -141,7 +144,7 @@ void end_measuring_turn(const MeasureOrder &order, bool is_finished)
 
 void define_measuring()
 {
-	DefineCustomBoolVariable("hnsw.measure_recall", "Lets indexes measure their recall in the background", nullptr,
+	DefineCustomBoolVariable("vecext.measure_recall", "Lets indexes measure their recall in the background", nullptr,
 							 &measures_recall, true, PGC_SUSET, 0, nullptr, nullptr, nullptr);
 	RegisterXactCallback(measure_at_commit, nullptr);
 }

@@ -31,7 +31,7 @@ void keep_measuring_turn(const MeasureOrder &order);
 /* An index that was not finished must wait a minute, so that one that always fails cannot starve the others. */
 void end_measuring_turn(const MeasureOrder &order, bool is_finished);
 
-/* In _PG_init: defines hnsw.measure_recall. */
+/* In _PG_init: defines vecext.measure_recall. */
 void define_measuring();
 
 } /* namespace vecext::hnsw */

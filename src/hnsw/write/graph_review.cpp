@@ -26,7 +26,8 @@ struct Review {
 	BlockNumber next, end;
 	uint64 sample_step = 1;
 	uint64 suspects = 0, examined = 0, lost = 0;
-	uint64 alert = 0; /* so many of the next suspects are linked again */
+	uint64 linked = 0; /* in this slice */
+	uint64 alert = 0;  /* so many of the next suspects are linked again */
 };
 
 BlockNumber next_block_to_review(Relation index)
@@ -41,7 +42,9 @@ void save_review(Relation index, const Review &review)
 {
 	const Buffer buffer = lock_for_change(index, kMetaBlock);
 	PageChange change(index, false);
-	page_opaque(change.edit(buffer))->next = review.next < review.end ? review.next : kReviewed;
+	Page page = change.edit(buffer);
+	meta_page(page)->recall.removed_nodes += review.linked;
+	page_opaque(page)->next = review.next < review.end ? review.next : kReviewed;
 	change.finish();
 	UnlockReleaseBuffer(buffer);
 }
@@ -78,8 +81,10 @@ void examine_node(Review &review, EdgeWriter &writer, uint32 id, uint32 edges)
 		review.lost++;
 		review.alert = Min(review.alert + kAlertPerLost, kLongestAlert);
 	}
-	if (review.alert > 0 || edges <= kEdgesBehindHub || is_one_sided(search, others))
+	if (review.alert > 0 || edges <= kEdgesBehindHub || is_one_sided(search, others)) {
+		review.linked++;
 		add_chosen_edges(writer, id, add_from_above(search, 0, others, search_from_top(search, 1)));
+	}
 	review.alert -= review.alert > 0;
 }
 
@@ -100,6 +105,7 @@ void review_node(Review &review, EdgeWriter &writer, uint32 id, ConstNodeRecord 
 void review_slice(Review &review, Relation index, BufferAccessStrategy strategy, pages::BufferReuse *reuse)
 {
 	constexpr uint64 kBlocksPerSlice = 1024, kNodesPerSlice = 256;
+	review.linked = 0;
 	EdgeWriter writer = {};
 	writer.init(index, copy_handle(cached_handle(index, read_meta(index)), CurrentMemoryContext), CurrentMemoryContext);
 	NodeSource source(writer.graph(), strategy);

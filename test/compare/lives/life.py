@@ -33,7 +33,7 @@ class Life:
         self.session.append(f"SET hnsw.debug_lean_copy = {choices.pick('lean copy', [False, True])}")
         self.target = choices.pick("target", [0, 0.9, 0.95, 0.99], plain=0.3) if is_long else 0
         if is_long:
-            self.session += ["SET hnsw.measure_recall = on", f"SET hnsw.target_recall = {self.target}"]
+            self.session += ["SET vecext.measure_recall = on", f"SET hnsw.target_recall = {self.target}"]
         self.built_with = choices.pick("share before the index", [0, 0.3, 0.9])
         self.events = self.random_events()
 
