@@ -145,7 +145,7 @@ struct Round {
 	std::vector<uint32_t> places; /* with `ids`: Linker::place_of(), by id less `begin` */
 };
 
-/* Points of a graph in memory are linked as they came; of one in files so are those that
+/* Points of a graph in memory are linked in one round; of one in files so are those that
  * memory held. Then each round has a few times as many as there are: the first ones, of
  * all parts of the data, get the long edges. */
 uint32_t end_of_round(const GraphState &state)
@@ -203,6 +203,17 @@ void order_by_place(Inserters &inserters, Round &round)
 	round.ids = dealt_to_threads(sorted, state.options.threads);
 }
 
+/* Its multiples visit all of `count` places, evenly spread at any time. In the table's order, an early outlier would get
+ * no edge from the groups that come later. */
+uint32_t mixing_stride(uint32_t count)
+{
+	constexpr double kGoldenSection = 0.6180339887;
+	auto stride = static_cast<uint32_t>(count * kGoldenSection);
+	while (std::gcd(stride, count) != 1)
+		stride++;
+	return stride;
+}
+
 void link_round(Inserters &inserters)
 {
 	GraphState &state = inserters.state;
@@ -214,7 +225,10 @@ void link_round(Inserters &inserters)
 			inserters.team.poll(0);
 		}
 	} else if (state.linked < state.held_in_memory) {
-		inserters.team.run(count, [&](int member, uint32_t i) { inserters.link(member, round.begin + i); });
+		const uint64_t stride = mixing_stride(count);
+		inserters.team.run(count, [&](int member, uint32_t i) {
+			inserters.link(member, round.begin + static_cast<uint32_t>(i * stride % count));
+		});
 	} else {
 		order_by_place(inserters, round);
 		inserters.team.run(count, [&](int member, uint32_t i) {

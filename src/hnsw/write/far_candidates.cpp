@@ -34,6 +34,24 @@ bool is_one_sided(const NeighbourSearch &search, std::span<const FoundNode> foun
 	return is_one_sided(search.distance(), search.value(), found, [](const FoundNode &node) { return node.value; });
 }
 
+bool is_outlier(const NeighbourSearch &search, std::span<const FoundNode> found)
+{
+	constexpr size_t kCompared = 6;
+	constexpr float kMuchNearer = 2;
+	if (found.size() < kFewestToJudge)
+		return false;
+	const GraphDistance &distance = search.distance();
+	const auto gap = [&](const Value &a, const Value &b) {
+		return distance.metric() == Metric::kInnerProduct ? 2 * distance(a, b) - distance(a, a) - distance(b, b)
+														  : distance(a, b);
+	};
+	const float nearest = gap(search.value(), found[0].value);
+	size_t close = 0;
+	for (size_t i = found.size() - kCompared; i < found.size(); i++)
+		close += gap(found[i - 1].value, found[i].value) * kMuchNearer < nearest;
+	return close >= 2;
+}
+
 std::span<FoundNode> search_from_top(NeighbourSearch &search, int level)
 {
 	const IndexState state = read_meta(search.graph().index()).state;

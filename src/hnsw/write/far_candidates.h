@@ -13,6 +13,9 @@ namespace vecext::hnsw {
 /* is_one_sided() of vecext/hnsw/select.h. */
 bool is_one_sided(const NeighbourSearch &search, std::span<const FoundNode> found);
 
+/* Whether the candidates lie much nearer to each other than any of them does to the point. */
+bool is_outlier(const NeighbourSearch &search, std::span<const FoundNode> found);
+
 /* Searches a level from the entry point. The result is empty if the graph has no such level. */
 std::span<FoundNode> search_from_top(NeighbourSearch &search, int level);
 

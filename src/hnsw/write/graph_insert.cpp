@@ -83,6 +83,22 @@ uint32 equal_node(const Insertion &insertion)
 	return kNoNode;
 }
 
+/* The group that lies nearest to an outlier may arrive later. Its nodes look beyond it only on higher levels. In some
+ * data most rows look like outliers, so a process raises at most one row in sixteen in the long run. */
+void raise_outlier(Insertion &insertion)
+{
+	constexpr uint32 kRowsPerRaised = 16, kMostDebt = 16 * kRowsPerRaised;
+	static uint32 debt;
+	debt -= debt > 0;
+	if (debt > kMostDebt || insertion.shortlisted || insertion.level > 0 || insertion.linked < 0 ||
+		insertion.state.entry_level == 0 ||
+		!is_outlier(insertion.search(), {insertion.near[0].nodes, insertion.near[0].met}))
+		return;
+	debt += kRowsPerRaised;
+	insertion.level = insertion.linked = 1;
+	search_levels(insertion);
+}
+
 /* The maker of a shortlist has widened it already. */
 void add_far_candidates(Insertion &insertion, int level)
 {
@@ -240,6 +256,7 @@ InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue 
 		return insert_equal_row(insertion, head, stored);
 	if (linked >= 0 && writer.search().is_among_deleted())
 		return {Inserted::kNot, kNoNode};
+	raise_outlier(insertion);
 	choose_neighbours(insertion);
 	const uint32 highest = place_node(insertion, stored);
 	if (empty || level > static_cast<int>(state.entry_level))

@@ -28,7 +28,7 @@ void make_shortlist(NeighbourSearch &search, const PendingEntry &entry, Shortlis
 		search.begin(value, Precision::kExact);
 		met = search.search_ground(&nodes);
 	}
-	if (met == 0)
+	if (met == 0 || is_outlier(search, {nodes, met})) /* the merge must see all its candidates */
 		return;
 	if (met == search.candidates())
 		shortlist->reach = nodes[met - 1].distance;

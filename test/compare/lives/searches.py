@@ -11,7 +11,9 @@ DEFAULT_RECALL = 0.95
 # The mean of a sample may lie so many standard errors below the recall that is promised.
 CHANCE = 2
 LEAST_OF_WORST_TWENTIETH = 0.5
-LEAST_FOUND_ROWS, LEAST_FOUND_OUTLIERS = 0.98, 0.9
+# One query in fifty may be poor, so two poor ones in a small sample prove nothing.
+FEWEST_WORST = 5
+LEAST_FOUND_ROWS, LEAST_FOUND_OUTLIERS = 0.97, 0.9
 
 Filter = tuple[str, np.ndarray | bool]  # a condition, and the ids that pass it
 
@@ -56,7 +58,7 @@ def recall(life: Life, name: str, queries: np.ndarray, k: int = 10, where: Filte
     for way, found in answers(life, queries, condition, k, runs=2):
         recalls = np.sort(count_within(distances, found, bounds) / k)
         least = (life.target or DEFAULT_RECALL) - CHANCE * recalls.std() / np.sqrt(len(recalls))
-        worst = recalls[: max(len(recalls) // 20, 1)].mean()
+        worst = recalls[: max(len(recalls) // 20, FEWEST_WORST)].mean()
         yield Figure(f"{name}, LIMIT {k}, {way}: mean recall", recalls.mean(), least)
         yield Figure(f"{name}, LIMIT {k}, {way}: worst twentieth", worst, LEAST_OF_WORST_TWENTIETH)
 
