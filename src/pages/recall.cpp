@@ -142,6 +142,7 @@ template <class Source> void RecallRun::sample(uint32 count, uint32 k, Source so
 		}
 		MemoryContextReset(row_context_);
 	});
+	population_ = seen;
 	queries_ = {drawn, std::min<size_t>(seen, count)};
 }
 

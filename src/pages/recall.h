@@ -49,6 +49,8 @@ public:
 	void sample_rows(uint32 count, uint32 k);
 	/* The same from an array. NULLs are skipped, and elements of another type are converted through their text. */
 	void sample_array(ArrayType *array, uint32 count, uint32 k);
+	/* How many rows or elements the sample was drawn from. */
+	uint64 population() const { return population_; }
 	std::span<RecallQuery> queries() const { return queries_; }
 
 	/* With `asks_index_first`, it takes the rows of a search, and reads only as much of the table as it needs to see
@@ -97,6 +99,7 @@ private:
 	TupleTableSlot *slot_;
 	FmgrInfo distance_ = {};
 	std::span<RecallQuery> queries_;
+	uint64 population_ = 0;
 	bool has_proposals_ = false;
 };
 

@@ -86,6 +86,14 @@ sql "SET vecext_test.nodes_for_wide_walks = 1; SELECT hnsw_measure('line_v')" >/
 at_least "$(stats "" expected_recall line_v)" 0.99 "a row that a walk and the table both give counts once"
 is "$(stats "" ef_search line_v)" 40 "the default never goes below 40"
 
+is "$(stats "SET hnsw.target_recall = 0.97" ef_search line_v)" 40 "nor does a higher target"
+sql "CREATE TABLE twin AS SELECT v FROM item, generate_series(1, 25) WHERE id <= 100;
+	CREATE INDEX twin_v ON twin USING hnsw (v vector_l2_ops)"
+at_least "$(sql "SELECT hnsw_recall('twin_v', 100)")" 0.99 "hiding a row does not cut off its duplicates"
+sql "BEGIN; INSERT INTO line SELECT ARRAY[i, 0] FROM generate_series(1, 1000) i; SELECT hnsw_merge('line_v'); ROLLBACK;
+	SELECT hnsw_measure('line_v')" >/dev/null
+is "$(stats "" stale line_v)" t "a curve is stale if its snapshot did not see most rows"
+
 if in_long_run "a large index takes the true rows from wide walks"; then
 	sql "SET vecext_test.nodes_for_wide_walks = 1; SELECT hnsw_measure('item_v')" >/dev/null
 	at_most "$(stats "$pages; SET hnsw.ef_search = 40" "abs(expected_recall - $fixed)::numeric")" 0.03 "wide walks give the same curve"

@@ -65,7 +65,8 @@ uint64_t ef_of(const model::SearchParams &params, const shard::VectorColumn &vec
 void choose_effort(const model::SearchParams &params, const shard::ShardSchema &schema,
 				   const shard::VectorColumn &vector, uint64_t sought, shard::VectorSearch *search)
 {
-	const uint64_t least_with_target = search->filter ? 40 : 10; /* as in SQL without hnsw.ef_search */
+	/* As in SQL without hnsw.ef_search. */
+	const uint64_t least_with_target = search->filter || params.target_recall > 0.95 ? 40 : 10;
 	search->ef = ef_of(params, vector, sought);
 	search->aim = {params.target_recall.value_or(0), !params.hnsw_ef && schema.may_raise_ef};
 	if (params.target_recall)

@@ -16,6 +16,7 @@ extern "C" {
 #include "hnsw/admin/recall_run.h"
 #include "hnsw/copy/build.h"
 #include "hnsw/recall/aim.h"
+#include "hnsw/recall/schedule.h"
 
 namespace vecext::hnsw {
 
@@ -163,6 +164,7 @@ bool measure_curves(const pages::InspectedIndex &inspected, void (*give_way)())
 	run.sample_rows(run.can_screen() ? kQueries : kQueriesWithoutScreen, kMeasuredRanks[1]);
 	for (pages::RecallQuery &query : run.queries().first(std::min<size_t>(run.queries().size(), kDeepQueries)))
 		query.k = kMeasuredRanks[2];
+	measured.nodes = std::min(measured.nodes, run.population()); /* the curve says nothing of uncommitted rows */
 	run.hide_sampled_rows();
 	find_truth(run, index, measured.nodes);
 
@@ -170,7 +172,7 @@ bool measure_curves(const pages::InspectedIndex &inspected, void (*give_way)())
 	measured.curve = measure_curve(run, measured.nodes);
 	store_curve(index, kPagesCurve, measured);
 	pages::set_for_call("hnsw.use_copy", "on");
-	bool is_finished = !run.queries().empty();
+	bool is_finished = !is_curve_stale(index, read_meta(index), kPagesCurve);
 	if (const CurveKind kind = current_curve_kind(index); kind != kPagesCurve) {
 		measured.curve = measure_curve(run, measured.nodes);
 		if (current_curve_kind(index) == kind)

@@ -8,8 +8,8 @@
 
 namespace vecext::hnsw {
 
-/* On pages, and on the packed copy if there is one. `give_way` is as in recall_run.h. False if the table has no row
- * for the index, or the copy went away meanwhile. */
+/* On pages, and on the packed copy if there is one. `give_way` is as in recall_run.h. False if the curves are stale
+ * already, or the copy went away meanwhile. */
 bool measure_curves(const pages::InspectedIndex &inspected, void (*give_way)() = nullptr);
 
 /* The curve that a search with the session's settings would use now. */

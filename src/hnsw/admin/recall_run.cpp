@@ -46,7 +46,8 @@ void GraphRecallRun::hide_sampled_rows()
 	const std::span<uint32> by_row(arena_.allocate<uint32>(all.size()), all.size());
 	std::iota(by_row.begin(), by_row.end(), 0);
 	std::ranges::sort(by_row, {}, key_of);
-	hidden_ = static_cast<std::span<const uint32> *>(palloc0(all.size() * sizeof *hidden_));
+	hidden_ = arena_.allocate<std::span<const uint32>>(all.size());
+	std::fill_n(hidden_, all.size(), std::span<const uint32>());
 	for (pages::RecallQuery &query : all)
 		query.left_out = {&query.row, 1};
 
@@ -64,15 +65,26 @@ void GraphRecallRun::hide_sampled_rows()
 	}
 }
 
-/* Two kinds of nodes stay. One with few edges may be the only link between its neighbours, as in rows along a line.
- * One at the highest level may be the entry point. */
+/* Where a record has neither value nor code, only a full node tells of twins (write/twins.h). */
+bool GraphRecallRun::may_have_twins(ConstNodeRecord record)
+{
+	const uint32 bytes = record.layout->value_bytes;
+	bool found = record.header().row_count == kMaxRowsPerNode;
+	for (const uint32 id : std::span(record.ids(), record.header().slots_used))
+		if (!found && bytes > 0 && id != kNoNode)
+			graph_.visit(id, [&](ConstNodeRecord other) { found = memcmp(other.value(), record.value(), bytes) == 0; });
+	return found;
+}
+
+/* Some nodes stay. One with few edges may be the only link between its neighbours, as in rows along a line. One at the
+ * highest level may be the entry point. One with twins is the only way to them. */
 void GraphRecallRun::hide_node(uint32 query, uint32 node, ConstNodeRecord record)
 {
 	constexpr int kFewEdges = 4;
 	const NodeHeader &header = record.header();
 	const uint32 *edges = record.ids();
 	if (header.slots_used - std::count(edges, edges + header.slots_used, kNoNode) <= kFewEdges ||
-		header.top_level >= meta_.state.entry_level)
+		header.top_level >= meta_.state.entry_level || may_have_twins(record))
 		return;
 	auto *rows = arena_.allocate<ItemPointerData>(header.row_count);
 	std::transform(header.rows, header.rows + header.row_count, rows, tid_of);

@@ -31,6 +31,7 @@ private:
 	void compare(std::span<const Row> rows) override;
 	void poll() override;
 
+	bool may_have_twins(ConstNodeRecord record);
 	void hide_node(uint32 query, uint32 node, ConstNodeRecord record);
 	void prepare_screen();
 

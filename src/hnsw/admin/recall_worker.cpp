@@ -38,7 +38,6 @@ void give_way_or_go_on()
 	if (!TimestampDifferenceExceeds(last_look, now, kMillisecondsBetweenLooks))
 		return;
 	last_look = now;
-	keep_measuring_turn(measure_order);
 	if (pages::should_give_way())
 		proc_exit(0);
 }
@@ -62,12 +61,27 @@ bool lock_to_measure(Oid index)
 	return false;
 }
 
+/* In the queue for that lock, the worker could not give way. */
+bool wait_for_idle_graph(Relation index)
+{
+	constexpr int kTries = 100, kNapMilliseconds = 20;
+	for (int i = 0; i < kTries; i++) {
+		give_way_or_go_on();
+		if (ConditionalLockPage(index, kGraphLock, ExclusiveLock)) {
+			UnlockPage(index, kGraphLock, ExclusiveLock);
+			return true;
+		}
+		nap(kNapMilliseconds);
+	}
+	return false;
+}
+
 /* Searches will use the copy. If it comes first, one scan of the table serves both curves. */
 void finish_copy_first(Relation index)
 {
 	want_copy_for_changes(index, estimated_nodes(index, read_meta(index)));
-	while (build_copy_for_a_while(index, LOG))
-		give_way_or_go_on();
+	while (wait_for_idle_graph(index) && build_copy_for_a_while(index, LOG))
+		CHECK_FOR_INTERRUPTS();
 }
 
 bool measure_in_background(Oid index)
@@ -102,6 +116,8 @@ void vecext_recall_worker_main(Datum)
 	BackgroundWorkerUnblockSignals();
 	BackgroundWorkerInitializeConnectionByOid(measure_order.database, InvalidOid, 0);
 	vecext::pages::lower_own_priority();
+	if (!take_measuring_turn())
+		proc_exit(0);
 	before_shmem_exit([](int, Datum) { end_measuring_turn(measure_order, has_measured); }, 0);
 	/* Its scans must neither make an unused index look used, nor conflict with serializable transactions. */
 	constexpr const char *kSettings[][2] = {{"track_counts", "off"},

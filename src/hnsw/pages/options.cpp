@@ -483,7 +483,6 @@ bool raises_ef_search()
 
 RecallTarget recall_target(Relation index)
 {
-	constexpr double kDefaultRecall = 0.95;
 	if (hnsw_target_recall > 0)
 		return {hnsw_target_recall, true};
 	if (const HnswOptions *options = set_options(index); options != nullptr && options->target_recall > 0)

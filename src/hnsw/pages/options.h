@@ -74,6 +74,8 @@ bool is_ef_search_set();
 /* Whether the default target applies, as hnsw.raise_ef_search says. */
 bool raises_ef_search();
 
+constexpr double kDefaultRecall = 0.95;
+
 struct RecallTarget {
 	double recall;    /* 0: there is none */
 	bool is_explicit; /* by the setting or the option; otherwise it is the default */

@@ -289,12 +289,20 @@ public:
  * is not an hnsw metapage of a format that this library reads. */
 MetaPage read_meta(Relation index);
 
+/* Of a page that is about to change. The metapage of an older version is shorter, and WAL covers only its length. */
+inline MetaPage *whole_meta_page(Page page)
+{
+	LocationIndex &end = reinterpret_cast<PageHeader>(page)->pd_lower;
+	end = Max(end, kPageContent + sizeof(MetaPage));
+	return meta_page(page);
+}
+
 /* Calls edit(MetaPage &) under the exclusive lock, as one PageChange of the metapage alone. */
 template <class Edit> void change_meta(Relation index, bool building, Edit edit)
 {
 	const Buffer buffer = lock_for_change(index, kMetaBlock);
 	PageChange change(index, building);
-	edit(*meta_page(change.edit(buffer)));
+	edit(*whole_meta_page(change.edit(buffer)));
 	change.finish();
 	UnlockReleaseBuffer(buffer);
 }

@@ -89,8 +89,9 @@ RecallAim aim_of_search(Relation index, const MetaPage &meta, CurveKind kind, ui
 		wants = {wants.ef, IterativeScan::kOff, true};
 	if (wants.everything)
 		return aim;
-	/* A plain index scan returns about ef rows, so it keeps the usual ef. */
-	if (aim.target.is_explicit && !is_ef_search_set() && k > 0 && !is_filtered && !is_ivfflat(index))
+	/* A plain index scan returns about ef rows, so it keeps the usual ef. So does a search that asks for more than the default. */
+	if (aim.target.is_explicit && aim.target.recall <= kDefaultRecall && !is_ef_search_set() && k > 0 && !is_filtered &&
+		!is_ivfflat(index))
 		aim.least_ef = wants.ef = kUsualRank;
 	aim.effort = effort_for_target(index, meta, kind, aim.target);
 	const auto ef = static_cast<uint32>(std::min<float>(std::ceil(aim.effort.at(rank)), kMostProbed));
@@ -105,7 +106,7 @@ double expected_recall(Relation index, const MetaPage &meta, CurveKind kind, con
 	if (wants.everything)
 		return 1;
 	const MeasuredCurve *measured = curve_in_use(index, meta, kind);
-	if (measured == nullptr)
+	if (measured == nullptr || (meta.format.compact && static_cast<Rescore>(hnsw_rescore) == Rescore::kOff))
 		return NAN;
 	const float ef = static_cast<float>(std::max(wants.ef, k)) / growth_since(index, meta, *measured);
 	return std::round(measured->curve.recall_at(ef, k) * kDigits) / kDigits;

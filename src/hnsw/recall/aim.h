@@ -25,7 +25,7 @@ RecallAim aim_of_search(Relation index, const MetaPage &meta, CurveKind kind, ui
 /* Only the last part of that. */
 EffortByRank effort_for_target(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target);
 
-/* The mean recall of a search without a filter. NaN if the index has no curve. */
+/* The mean recall of a search without a filter. NaN if the index has no curve, or rescoring is off. */
 double expected_recall(Relation index, const MetaPage &meta, CurveKind kind, const ScanWants &wants, uint32 k);
 
 /* The curve that serves a kind of search. That of pages stands in for one that is missing or older. Null: none. */

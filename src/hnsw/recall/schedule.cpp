@@ -23,7 +23,7 @@ namespace vecext::hnsw {
 
 namespace {
 
-constexpr uint32 kSecondsOfTurn = 10, kSecondsAfterFailure = 60;
+constexpr uint32 kSecondsToStart = 10, kSecondsAfterFailure = 60;
 
 bool measures_recall = true;
 Oid built_to_measure = InvalidOid; /* by this transaction */
@@ -57,7 +57,7 @@ void start_recall_worker(Oid index)
 	const uint32 now = now_in_seconds();
 	uint32 taken_until = turns.taken_until;
 	if (now < taken_until || now < turns.rest_of(order) ||
-		!turns.taken_until.compare_exchange_strong(taken_until, now + kSecondsOfTurn))
+		!turns.taken_until.compare_exchange_strong(taken_until, now + kSecondsToStart))
 		return;
 	BackgroundWorker worker = pages::database_worker("vecext recall worker", "vecext_recall_worker_main", MyDatabaseId);
 	memcpy(worker.bgw_extra, &order, sizeof order);
@@ -129,16 +129,14 @@ void measure_after_vacuum(Relation index)
 		start_recall_worker(RelationGetRelid(index));
 }
 
-void keep_measuring_turn(const MeasureOrder &order)
+bool take_measuring_turn()
 {
-	measuring_turns().taken_until = now_in_seconds() + kSecondsOfTurn;
-	measuring_turns().rest_of(order) = now_in_seconds() + kSecondsAfterFailure;
+	return measuring_turns().taken_until.exchange(PG_UINT32_MAX) != PG_UINT32_MAX;
 }
 
 void end_measuring_turn(const MeasureOrder &order, bool is_finished)
 {
-	if (is_finished)
-		measuring_turns().rest_of(order) = now_in_seconds() + 1;
+	measuring_turns().rest_of(order) = now_in_seconds() + (is_finished ? 1 : kSecondsAfterFailure);
 	measuring_turns().taken_until = 0;
 }
 

@@ -26,8 +26,8 @@ struct MeasureOrder {
 	Oid database, index;
 };
 
-/* The worker calls this at least every few seconds, so that no second one starts. */
-void keep_measuring_turn(const MeasureOrder &order);
+/* False if another worker has the turn. Otherwise the worker must end it, however it exits. */
+bool take_measuring_turn();
 /* An index that was not finished must wait a minute, so that one that always fails cannot starve the others. */
 void end_measuring_turn(const MeasureOrder &order, bool is_finished);
 

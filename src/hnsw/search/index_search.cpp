@@ -153,7 +153,7 @@ EffortByRank nodes_for_target(const IndexSearch *search)
 
 double describe_recall(const IndexSearch *search, uint32 k)
 {
-	if (search->given.by_examples || static_cast<Rescore>(hnsw_rescore) == Rescore::kOff)
+	if (search->given.by_examples)
 		return NAN;
 	return expected_recall(search->reader.index, search->meta, search->curve, search->aim.wants, k);
 }

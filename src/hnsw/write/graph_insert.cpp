@@ -202,15 +202,12 @@ uint32 place_node(Insertion &insertion, const ValueRef &stored)
 	return below;
 }
 
-InsertedRow insert_equal_row(Insertion &insertion, uint32 head, const ValueRef &stored)
+uint32 place_twin(Insertion &insertion, uint32 head, const ValueRef &stored)
 {
-	NeighbourSearch &search = insertion.search();
-	if (join_twins(search, head, insertion.row, insertion.source))
-		return {Inserted::kIntoNode, kNoNode};
 	const uint32 twin =
 		place_row(insertion.writer, insertion.row, insertion.value, stored, insertion.source, {&head, 1});
 	relink(insertion.writer, twin);
-	return {Inserted::kAsNode, twin};
+	return twin;
 }
 
 void set_entry_point(Relation index, uint32 id, uint32 level)
@@ -252,8 +249,13 @@ InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue 
 	find_near_nodes(insertion, shortlist, Precision::kRough);
 	if (writer.search().is_too_rough(writer.search().value(), {insertion.near[0].nodes, insertion.near[0].met}))
 		find_near_nodes(insertion, shortlist, Precision::kExact);
-	if (const uint32 head = equal_node(insertion); head != kNoNode)
-		return insert_equal_row(insertion, head, stored);
+	if (const uint32 head = equal_node(insertion); head != kNoNode) {
+		if (join_twins(writer.search(), head, row, source))
+			return {Inserted::kIntoNode, kNoNode};
+		/* Other twins get all their edges. Otherwise the graph would lose its higher levels with the heads. */
+		if (level == 0)
+			return {Inserted::kAsNode, place_twin(insertion, head, stored)};
+	}
 	if (linked >= 0 && writer.search().is_among_deleted())
 		return {Inserted::kNot, kNoNode};
 	raise_outlier(insertion);

@@ -43,7 +43,7 @@ void save_review(Relation index, const Review &review)
 	const Buffer buffer = lock_for_change(index, kMetaBlock);
 	PageChange change(index, false);
 	Page page = change.edit(buffer);
-	meta_page(page)->recall.removed_nodes += review.linked;
+	whole_meta_page(page)->recall.removed_nodes += review.linked;
 	page_opaque(page)->next = review.next < review.end ? review.next : kReviewed;
 	change.finish();
 	UnlockReleaseBuffer(buffer);
