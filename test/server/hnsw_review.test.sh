@@ -33,9 +33,12 @@ make_old() {
 	python3 - "$(server_data review)/$file" "$bytes" "$2" <<'END' || bail_out "$1 cannot be changed"
 import mmap, sys
 PAGE, CONTENT, NEXT, KIND, NODE_PAGE, SLOTS_USED = 8192, 24, 8176, 8180, 2, 4
+LOWER, OLD_END = 12, 176
 size, edges = map(int, sys.argv[2:])
 with open(sys.argv[1], "r+b") as file, mmap.mmap(file.fileno(), 0) as data:
     data[NEXT:KIND] = b"\xff" * 4
+    data[LOWER:LOWER + 2] = OLD_END.to_bytes(2, sys.byteorder)
+    data[OLD_END:NEXT] = bytes(NEXT - OLD_END)
     for page in range(0, len(data), PAGE):
         if data[page + KIND] == NODE_PAGE:
             for record in range(page + CONTENT, page + NEXT - size + 1, size):
@@ -77,6 +80,8 @@ prepare
 table items 4 "SELECT i, noise(1, 4) FROM generate_series(1, 22000) i"
 is "$(examined items)" none "a new index gets no review"
 make_old items_v 32
+sql "SELECT hnsw_measure('items_v')" >/dev/null
+is "$(sql "SELECT stale FROM hnsw_recall_stats('items_v')")" f "an old metapage takes a recall curve"
 at_most "$(examined items)" 3500 "of a sound old index, only a sample is examined"
 is "$(examined items)" none "and only once"
 

@@ -96,6 +96,13 @@ for name in coded lone apart large sparse; do
 	hnsw_clean "$name, after nine cycles"
 done
 
+sql "CREATE TABLE heirs AS SELECT 0 AS generation, ARRAY[i % 17, i % 19]::vector(2) AS v
+		FROM generate_series(1, 300) i, generate_series(1, 8);
+	CREATE INDEX heirs_v ON heirs USING hnsw (v vector_l2_ops) WITH (pending_limit = 0);
+	INSERT INTO heirs SELECT DISTINCT 1, v FROM heirs; DELETE FROM heirs WHERE generation = 0"
+sql "VACUUM heirs"
+is "$(sql "SELECT nodes, levels > 1 FROM hnsw_stats('heirs_v')")" "300|t" "twins that outlive their heads keep higher levels"
+
 # ---- merge worker ----
 
 layout rounded
