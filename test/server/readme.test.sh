@@ -28,7 +28,8 @@ is "$(sql -d ranking "$reranked" | head -n 1 | cut -d '|' -f 1)" 41 "late intera
 runs docs/sql/filtered-search.md 20
 runs docs/sql/filters.md 6
 runs docs/sql/payload-indexes.md 9 filters
-runs docs/sql/hnsw.md 5
+runs docs/sql/hnsw.md 3
+runs docs/sql/recall.md 7
 runs docs/operations/memory.md 6
 runs docs/sql/multivectors.md 11
 runs docs/sql/sparse.md 17
