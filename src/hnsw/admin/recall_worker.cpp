@@ -1,10 +1,11 @@
 /*
- * recall_worker.cpp: the background worker that hnsw/recall/schedule.h starts. It measures one index in one
+ * recall_worker.cpp: the background worker that hnsw/recall/schedule.h starts. It measures each index in its own
  * transaction, and ends as soon as somebody waits for it.
  */
 #include "hnsw/access_method.h"
 
 extern "C" {
+#include "access/heapam.h"
 #include "access/xact.h"
 #include "catalog/index.h"
 #include "pgstat.h"
@@ -13,6 +14,7 @@ extern "C" {
 #include "tcop/tcopprot.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
+#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
 PGDLLEXPORT void vecext_recall_worker_main(Datum argument);
@@ -27,8 +29,7 @@ namespace vecext::hnsw {
 
 namespace {
 
-MeasureOrder measure_order;
-bool has_measured;
+Oid unfinished_index = InvalidOid;
 
 void give_way_or_go_on()
 {
@@ -42,11 +43,13 @@ void give_way_or_go_on()
 		proc_exit(0);
 }
 
-/* Begins a transaction that has locked the index. The one that built it may not have ended yet. */
-bool lock_to_measure(Oid index)
+/* Begins a transaction that has locked the index. */
+bool lock_to_measure(Oid index, int tries)
 {
-	constexpr int kTries = 20, kNapMilliseconds = 100;
-	for (int i = 0; i < kTries; i++) {
+	constexpr int kNapMilliseconds = 100;
+	for (int i = 0; i < tries; i++) {
+		if (i > 0)
+			nap(kNapMilliseconds);
 		SetCurrentStatementStartTimestamp();
 		StartTransactionCommand();
 		give_way_or_go_on();
@@ -56,7 +59,6 @@ bool lock_to_measure(Oid index)
 			get_index_isvalid(index))
 			return true;
 		CommitTransactionCommand();
-		nap(kNapMilliseconds);
 	}
 	return false;
 }
@@ -84,11 +86,8 @@ void finish_copy_first(Relation index)
 		CHECK_FOR_INTERRUPTS();
 }
 
-bool measure_in_background(Oid index)
+bool measure_if_stale(const pages::InspectedIndex &inspected)
 {
-	if (!lock_to_measure(index))
-		return true; /* nothing was spent, so the next search may ask again */
-	const pages::InspectedIndex inspected = pages::open_inspected(index, AccessShareLock, kMethod);
 	pgstat_report_activity(
 		STATE_RUNNING, psprintf("measuring the recall of hnsw index \"%s\"", RelationGetRelationName(inspected.index)));
 	finish_copy_first(inspected.index);
@@ -98,9 +97,52 @@ bool measure_in_background(Oid index)
 		is_curve_stale(inspected.index, read_meta(inspected.index), current_curve_kind(inspected.index));
 	const bool is_finished = is_due && measure_curves(inspected, give_way_or_go_on);
 	PopActiveSnapshot();
+	return is_finished;
+}
+
+/* The transaction that built the first index may not have ended yet. */
+void measure_in_background(Oid index, const MeasureOrder &order)
+{
+	constexpr int kTriesForFirst = 20;
+	if (!lock_to_measure(index, index == order.index ? kTriesForFirst : 1))
+		return;
+	unfinished_index = index;
+	const pages::InspectedIndex inspected = pages::open_inspected(index, AccessShareLock, kMethod);
+	if (!order.sweeps || is_due_in_sweep(inspected.index))
+		let_index_rest(index, measure_if_stale(inspected));
 	close_inspected(inspected);
 	CommitTransactionCommand();
-	return is_finished;
+	unfinished_index = InvalidOid;
+}
+
+/* The OIDs of this database's graph indexes, without temporary ones. */
+List *graph_indexes()
+{
+	List *found = NIL;
+	StartTransactionCommand();
+	Relation catalog = table_open(RelationRelationId, AccessShareLock);
+	TableScanDesc scan = table_beginscan_catalog(catalog, 0, nullptr);
+	while (HeapTuple row = heap_getnext(scan, ForwardScanDirection)) {
+		const auto *index = reinterpret_cast<Form_pg_class>(GETSTRUCT(row));
+		if (index->relkind != RELKIND_INDEX || index->relpersistence == RELPERSISTENCE_TEMP ||
+			GetIndexAmRoutineByAmId(index->relam, false)->ambuild != kMethod.build)
+			continue;
+		MemoryContext caller = MemoryContextSwitchTo(TopMemoryContext);
+		found = lappend_oid(found, index->oid);
+		MemoryContextSwitchTo(caller);
+	}
+	table_endscan(scan);
+	table_close(catalog, AccessShareLock);
+	CommitTransactionCommand();
+	return found;
+}
+
+/* A worker that was terminated starts no other one, because the server may be shutting down. */
+void end_turn_at_exit(int code, Datum)
+{
+	if (unfinished_index != InvalidOid)
+		let_index_rest(unfinished_index, false);
+	end_measuring_turn(code == 0);
 }
 
 } /* namespace */
@@ -110,23 +152,28 @@ bool measure_in_background(Oid index)
 void vecext_recall_worker_main(Datum)
 {
 	using namespace vecext::hnsw;
-	memcpy(&measure_order, MyBgworkerEntry->bgw_extra, sizeof measure_order);
+	MeasureOrder order = {};
+	memcpy(&order, MyBgworkerEntry->bgw_extra, sizeof order);
 	pqsignal(SIGTERM, die);
 	pqsignal(SIGHUP, SIG_IGN);
 	BackgroundWorkerUnblockSignals();
-	BackgroundWorkerInitializeConnectionByOid(measure_order.database, InvalidOid, 0);
+	BackgroundWorkerInitializeConnectionByOid(order.database, InvalidOid, 0);
 	vecext::pages::lower_own_priority();
 	if (!take_measuring_turn())
 		proc_exit(0);
-	before_shmem_exit([](int, Datum) { end_measuring_turn(measure_order, has_measured); }, 0);
+	before_shmem_exit(end_turn_at_exit, 0);
 	/* Its scans must neither make an unused index look used, nor conflict with serializable transactions. */
 	constexpr const char *kSettings[][2] = {{"track_counts", "off"},
 											{"default_transaction_isolation", "read committed"},
 											{"transaction_timeout", "0"},
-											{"hnsw.use_copy", "on"}};
+											{"hnsw.use_copy", "on"},
+											{"vecext.measure_recall", "on"}};
 	for (const auto &[name, value] : kSettings)
 		if (GetConfigOption(name, true, false) != nullptr)
 			SetConfigOption(name, value, PGC_SUSET, PGC_S_OVERRIDE);
-	has_measured = measure_in_background(measure_order.index);
+	measure_in_background(order.index, order);
+	const List *others = order.sweeps ? list_delete_oid(graph_indexes(), order.index) : NIL;
+	for (int i = 0; i < list_length(others); i++)
+		measure_in_background(list_nth_oid(others, i), order);
 	proc_exit(0);
 }

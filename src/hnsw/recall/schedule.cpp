@@ -23,19 +23,20 @@ namespace vecext::hnsw {
 
 namespace {
 
-constexpr uint32 kSecondsToStart = 10, kSecondsAfterFailure = 60;
+constexpr uint32 kSecondsToStart = 10, kSecondsAfterSuccess = 1, kSecondsAfterFailure = 60;
 
 bool measures_recall = true;
-Oid built_to_measure = InvalidOid; /* by this transaction */
+Oid built_to_measure = InvalidOid; /* the last one of this transaction */
 
 /* Times are those of now_in_seconds(). */
 struct MeasuringTurns {
 	std::atomic<uint32> taken_until;
-	std::atomic<uint32> resting_until[61]; /* by a hash of the index */
+	std::atomic<uint32> resting_until[61];  /* by a hash of the index */
+	std::atomic<uint64> waiting_sweeps[16]; /* database << 32 | first index, or 0 */
 
-	std::atomic<uint32> &rest_of(const MeasureOrder &order)
+	std::atomic<uint32> &rest_of(Oid index)
 	{
-		return resting_until[hash_combine(order.database, order.index) % lengthof(resting_until)];
+		return resting_until[hash_combine(MyDatabaseId, index) % lengthof(resting_until)];
 	}
 };
 
@@ -50,18 +51,37 @@ MeasuringTurns &measuring_turns()
 	return *turns;
 }
 
-void start_recall_worker(Oid index)
+bool reserve_measuring_turn()
 {
-	const MeasureOrder order = {MyDatabaseId, index};
-	MeasuringTurns &turns = measuring_turns();
 	const uint32 now = now_in_seconds();
-	uint32 taken_until = turns.taken_until;
-	if (now < taken_until || now < turns.rest_of(order) ||
-		!turns.taken_until.compare_exchange_strong(taken_until, now + kSecondsToStart))
-		return;
-	BackgroundWorker worker = pages::database_worker("vecext recall worker", "vecext_recall_worker_main", MyDatabaseId);
+	uint32 taken_until = measuring_turns().taken_until;
+	return now >= taken_until &&
+		   measuring_turns().taken_until.compare_exchange_strong(taken_until, now + kSecondsToStart);
+}
+
+void start_recall_worker(const MeasureOrder &order)
+{
+	BackgroundWorker worker =
+		pages::database_worker("vecext recall worker", "vecext_recall_worker_main", order.database);
 	memcpy(worker.bgw_extra, &order, sizeof order);
 	RegisterDynamicBackgroundWorker(&worker, nullptr);
+}
+
+void start_waiting_sweep()
+{
+	for (std::atomic<uint64> &place : measuring_turns().waiting_sweeps)
+		if (const uint64 sweep = place != 0 && reserve_measuring_turn() ? place.exchange(0) : 0; sweep != 0)
+			start_recall_worker({static_cast<Oid>(sweep >> 32), static_cast<Oid>(sweep), true});
+}
+
+/* The request is stored first, so a worker that ends meanwhile cannot miss it. */
+void ask_for_sweep(Oid first_index)
+{
+	for (std::atomic<uint64> &place : measuring_turns().waiting_sweeps)
+		if (uint64 old = place; (old == 0 || old >> 32 == MyDatabaseId) &&
+								place.compare_exchange_strong(old, uint64{MyDatabaseId} << 32 | first_index))
+			break;
+	start_waiting_sweep();
 }
 
 bool is_measuring_due(Relation index, const MetaPage &meta, CurveKind kind, bool has_target)
@@ -91,7 +111,7 @@ bool is_due_without_search(Relation index)
 void measure_at_commit(XactEvent event, void *)
 {
 	if (event == XACT_EVENT_PRE_COMMIT && built_to_measure != InvalidOid)
-		start_recall_worker(built_to_measure);
+		ask_for_sweep(built_to_measure);
 	built_to_measure = InvalidOid;
 }
 
@@ -113,8 +133,9 @@ bool is_curve_stale(Relation index, const MetaPage &meta, CurveKind kind)
 void measure_for_search(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target)
 {
 	if (target.recall > 0 && is_measuring_due(index, meta, kind, target.is_explicit) && !searches_exactly(index) &&
-		!pages::is_ours_alone(index))
-		start_recall_worker(RelationGetRelid(index));
+		!pages::is_ours_alone(index) && now_in_seconds() >= measuring_turns().rest_of(RelationGetRelid(index)) &&
+		reserve_measuring_turn())
+		start_recall_worker({MyDatabaseId, RelationGetRelid(index), false});
 }
 
 void measure_after_build(Relation index)
@@ -125,8 +146,15 @@ void measure_after_build(Relation index)
 
 void measure_after_vacuum(Relation index)
 {
-	if (is_due_without_search(index))
-		start_recall_worker(RelationGetRelid(index));
+	if (is_due_in_sweep(index))
+		ask_for_sweep(RelationGetRelid(index));
+}
+
+/* Only a failure counts, since many indexes share a place of rest. */
+bool is_due_in_sweep(Relation index)
+{
+	return is_due_without_search(index) &&
+		   now_in_seconds() + kSecondsAfterSuccess >= measuring_turns().rest_of(RelationGetRelid(index));
 }
 
 bool take_measuring_turn()
@@ -134,10 +162,16 @@ bool take_measuring_turn()
 	return measuring_turns().taken_until.exchange(PG_UINT32_MAX) != PG_UINT32_MAX;
 }
 
-void end_measuring_turn(const MeasureOrder &order, bool is_finished)
+void end_measuring_turn(bool may_pass_on)
 {
-	measuring_turns().rest_of(order) = now_in_seconds() + (is_finished ? 1 : kSecondsAfterFailure);
 	measuring_turns().taken_until = 0;
+	if (may_pass_on)
+		start_waiting_sweep();
+}
+
+void let_index_rest(Oid index, bool is_finished)
+{
+	measuring_turns().rest_of(index) = now_in_seconds() + (is_finished ? kSecondsAfterSuccess : kSecondsAfterFailure);
 }
 
 void define_measuring()

@@ -1,7 +1,8 @@
 /*
  * schedule.h: when an index measures its recall (README.md). The server runs one worker for that at a time.
  *
- * Nothing here waits. A request that cannot be served is forgotten, and a later search repeats it.
+ * Nothing here waits. A search's request that cannot be served is forgotten, and a later search repeats it. A build
+ * or VACUUM asks for a sweep of its database, and that request is kept until the turn is free.
  */
 #pragma once
 
@@ -24,12 +25,18 @@ void measure_after_vacuum(Relation index);
 /* What the worker finds in bgw_extra. */
 struct MeasureOrder {
 	Oid database, index;
+	bool sweeps; /* goes on to the other indexes of the database */
 };
+
+/* Whether a sweep should measure this index. */
+bool is_due_in_sweep(Relation index);
 
 /* False if another worker has the turn. Otherwise the worker must end it, however it exits. */
 bool take_measuring_turn();
+/* `may_pass_on` allows it to start the worker of a waiting sweep. */
+void end_measuring_turn(bool may_pass_on);
 /* An index that was not finished must wait a minute, so that one that always fails cannot starve the others. */
-void end_measuring_turn(const MeasureOrder &order, bool is_finished);
+void let_index_rest(Oid index, bool is_finished);
 
 /* In _PG_init: defines vecext.measure_recall. */
 void define_measuring();
