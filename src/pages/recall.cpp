@@ -41,6 +41,7 @@ void keep_if_near(RecallQuery &query, const NearRow &row, bool may_be_known)
 	std::span<NearRow> &heap = query.nearest;
 	const bool is_full = heap.size() == query.k;
 	if (std::isnan(row.distance) || (is_full && row.distance >= heap[0].distance) ||
+		is_left_out(query, pg::tid_at(row.key)) ||
 		(may_be_known && std::ranges::find(heap, row.key, &NearRow::key) != heap.end()))
 		return;
 	if (is_full)
@@ -169,8 +170,7 @@ void RecallRun::sample_array(ArrayType *array, uint32 count, uint32 k)
 double RecallRun::offer(uint32 number, const Row &row)
 {
 	RecallQuery &query = queries_[number];
-	if (!is_left_out(query, row.tid))
-		keep_if_near(query, {distance_between(row.value, query.value), pg::row_at(row.tid), false}, has_proposals_);
+	keep_if_near(query, {distance_between(row.value, query.value), pg::row_at(row.tid), false}, has_proposals_);
 	return query.nearest.size() == query.k ? query.nearest[0].distance : HUGE_VAL;
 }
 
@@ -220,8 +220,11 @@ double RecallRun::find_nearest(bool asks_index_first)
 	for (RecallQuery &query : queries_)
 		query.nearest = {static_cast<NearRow *>(palloc(sizeof(NearRow) * query.k)), 0};
 	has_proposals_ = asks_index_first;
-	for (uint32 query = 0; asks_index_first && query < queries_.size(); query++)
-		propose_nearest(query);
+	for (uint32 number = 0; asks_index_first && number < queries_.size(); number++) {
+		RecallQuery &query = queries_[number];
+		query.nearest = ask_index(number, {query.nearest.data(), query.k});
+		std::ranges::make_heap(query.nearest);
+	}
 	double unknown = 1;
 	for (uint32 done = 0, end = asks_index_first ? 1 : kTableParts; unknown > kMostUnknown; done = end, end *= 2) {
 		compare_parts(done, end);
@@ -258,16 +261,21 @@ IndexScanDesc RecallRun::begin_scan(uint32 number, uint32 k)
 	return scan;
 }
 
-void RecallRun::propose_nearest(uint32 number)
+std::span<NearRow> RecallRun::ask_index(uint32 number, std::span<NearRow> room)
 {
-	RecallQuery &query = queries_[number];
-	IndexScanDesc scan = begin_scan(number, query.k);
-	for (; query.nearest.size() < query.k && index_getnext_tid(scan, ForwardScanDirection) != nullptr; poll()) {
+	const RecallQuery &query = queries_[number];
+	IndexScanDesc scan = begin_scan(number, room.size());
+	size_t count = 0;
+	for (; count < room.size() && index_getnext_tid(scan, ForwardScanDirection) != nullptr; poll()) {
 		const uint64 key = pg::row_at(scan->xs_heaptid); /* the fetch moves on to the visible version */
-		if (!is_left_out(query, scan->xs_heaptid) && index_fetch_heap(scan, slot_))
-			keep_if_near(query, {distance_of_fetched(query.value), key, true}, false);
+		if (is_left_out(query, scan->xs_heaptid) || !index_fetch_heap(scan, slot_))
+			continue;
+		if (const double distance = distance_of_fetched(query.value); !std::isnan(distance))
+			room[count++] = {distance, key, true};
 	}
 	index_endscan(scan);
+	std::ranges::sort(room.first(count));
+	return room.first(count);
 }
 
 RecallHits RecallRun::search(uint32 number, uint32 k)

@@ -80,6 +80,9 @@ protected:
 
 	/* Returns the distance that the query's later rows must beat. */
 	double offer(uint32 query, const Row &row);
+	/* Fills `room` with the rows of a search, and returns them in ascending order. */
+	std::span<NearRow> ask_index(uint32 query, std::span<NearRow> room);
+	double distance_between(Datum a, Datum b);
 
 	Relation heap_, index_;
 
@@ -88,8 +91,6 @@ private:
 	template <class Source> void sample(uint32 count, uint32 k, Source source);
 	void compare_parts(uint32 first, uint32 end);
 	IndexScanDesc begin_scan(uint32 query, uint32 k);
-	void propose_nearest(uint32 query);
-	double distance_between(Datum a, Datum b);
 	double distance_of_fetched(Datum query);
 
 	MemoryContext context_, row_context_;

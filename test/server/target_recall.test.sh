@@ -90,6 +90,12 @@ is "$(stats "SET hnsw.target_recall = 0.97" ef_search line_v)" 40 "nor does a hi
 sql "CREATE TABLE twin AS SELECT v FROM item, generate_series(1, 25) WHERE id <= 100;
 	CREATE INDEX twin_v ON twin USING hnsw (v vector_l2_ops)"
 at_least "$(sql "SELECT hnsw_recall('twin_v', 100)")" 0.99 "hiding a row does not cut off its duplicates"
+sql "SELECT setseed(0.6); CREATE TABLE grouped AS SELECT (v + noise() * array_fill(0.05, '{120}')::vector)::vector(120) AS v
+	FROM item, generate_series(1, 12) WHERE id <= 400; CREATE INDEX grouped_v ON grouped USING hnsw (v vector_l2_ops)" >/dev/null
+at_most "$(sql "$pages; SELECT abs(hnsw_recall('grouped_v', 250, 10, 20) - hnsw_recall('grouped_v', 250, 10, 20,
+	ARRAY(SELECT q FROM ask)))::numeric")" 0.12 "near copies of a sampled row do not flatter"
+at_most "$(sql "$pages; SET hnsw.iterative_scan = strict_order; SET hnsw.target_recall = 0.99;
+	SELECT hnsw_recall('item_v', 50, 10, 10)")" 0.85 "its ef_search overrides a target in iterative scans too"
 sql "BEGIN; INSERT INTO line SELECT ARRAY[i, 0] FROM generate_series(1, 1000) i; SELECT hnsw_merge('line_v'); ROLLBACK;
 	SELECT hnsw_measure('line_v')" >/dev/null
 is "$(stats "" stale line_v)" t "a curve is stale if its snapshot did not see most rows"
@@ -115,6 +121,14 @@ sql -c "SET vecext.measure_recall = off; UPDATE part SET v = v + '[0.5,0,0]' WHE
 is "$(stats "" stale part_v)" t "replacing most rows makes the curve stale"
 stale_after_vacuum() { sql "VACUUM part" && stats "" stale part_v; }
 becomes f "VACUUM renews it" stale_after_vacuum
+sql "CREATE TABLE halves (half int, v vector(3)) PARTITION BY LIST (half);
+	CREATE TABLE half_1 PARTITION OF halves FOR VALUES IN (1); CREATE TABLE half_2 PARTITION OF halves DEFAULT;
+	INSERT INTO halves SELECT half, v FROM part, generate_series(1, 2) half;
+	CREATE INDEX ON halves USING hnsw (v vector_l2_ops) WITH (target_recall = 0.9)"
+sql "REINDEX INDEX part_v"
+for index in half_1_v_idx half_2_v_idx part_v; do
+	becomes f "of several builds, each is measured: $index" stats "" stale $index
+done
 
 # The worker runs an expression as the table's owner. There, this one would take twenty minutes.
 sql "CREATE FUNCTION slow(v vector) RETURNS vector IMMUTABLE LANGUAGE plpgsql AS

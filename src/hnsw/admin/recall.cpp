@@ -76,8 +76,8 @@ VECEXT_FUNCTION(hnsw_recall)
 	if (!PG_ARGISNULL(3)) {
 		pages::set_for_call("hnsw.ef_search", psprintf("%d", PG_GETARG_INT32(3)));
 		const hnsw::ScanWants wants = hnsw::scan_wants(inspected.index);
-		if (!wants.everything && wants.iteration == hnsw::IterativeScan::kOff)
-			run.ef = wants.ef;
+		run.ef = wants.everything ? 0 : wants.ef;
+		run.iteration = wants.iteration;
 	}
 	if (has_queries) {
 		run.sample_array(PG_GETARG_ARRAYTYPE_P(4), sample, k);

@@ -3,13 +3,14 @@
  */
 #include <algorithm>
 #include <cmath>
-#include <numeric>
+#include <utility>
 
 #include "hnsw/admin/recall_run.h"
 
 #include "hnsw/pages/indexed_value.h"
 #include "hnsw/scan.h"
 #include "pg/read_ahead.h"
+#include "pg/row_set.h"
 #include "vecext/quantizer.h"
 
 namespace vecext::hnsw {
@@ -39,22 +40,106 @@ bool GraphRecallRun::is_indexed(Datum value)
 
 /* ---- hiding ---- */
 
+/* What one query's search must not see. */
+struct GraphRecallRun::Hole {
+	ArenaVector<uint32> records, edges;
+	ArenaVector<ItemPointerData> rows;
+	bool has_own_row, is_group, must_stay;
+
+	/* With few neighbours it may be the only link between them, as in rows along a line. */
+	bool may_cut_graph() const
+	{
+		constexpr size_t kFewNeighbours = 4;
+		uint32 found[kFewNeighbours + 1], *end = found;
+		for (const uint32 id : edges)
+			if (end != std::end(found) && id != kNoNode &&
+				std::ranges::count(records, id) + std::count(found, end, id) == 0)
+				*end++ = id;
+		return end != std::end(found);
+	}
+};
+
+/* A group ends at the last row after which the squared distance at least doubles. */
+size_t GraphRecallRun::size_of_group(Datum value, std::span<const pages::NearRow> nearest)
+{
+	const Metric metric = graph_.handle().metric();
+	const double gap = metric == Metric::kL2 || metric == Metric::kL1 ? std::sqrt(2.0) : 2;
+	const double own = distance_between(value, value); /* not 0 by inner product */
+	double radius = 0;
+	size_t size = 0;
+	for (size_t i = 0; i < nearest.size(); i++) {
+		if (nearest[i].distance - own > gap * radius)
+			size = i;
+		radius = std::max(radius, std::fabs(nearest[i].distance - own));
+	}
+	return size;
+}
+
+/* Adds the near copies of each sampled row. False if too few of the first rows have any. */
+bool GraphRecallRun::find_groups(ArenaVector<RowToHide> &rows)
+{
+	constexpr uint32 kLargestGroup = 100, kTrialRows = 100, kRowsPerGrouped = 3;
+	const uint32 count = queries().size(), trial = std::min(count, kTrialRows);
+	pages::NearRow room[kLargestGroup];
+	const uint32 given_ef = std::exchange(ef, kLargestGroup);
+	bool are_usual = true;
+	for (uint32 query = 0, grouped = 0; are_usual && query < count; query++) {
+		const std::span<const pages::NearRow> nearest = ask_index(query, room);
+		const size_t size = size_of_group(queries()[query].value, nearest);
+		for (const pages::NearRow &row : nearest.first(size))
+			rows.push_back({row.key, query});
+		grouped += size > 0;
+		are_usual = query + 1 != trial || grouped * kRowsPerGrouped >= trial;
+	}
+	ef = given_ef;
+	return are_usual;
+}
+
 void GraphRecallRun::hide_sampled_rows()
 {
 	const std::span<pages::RecallQuery> all = queries();
-	const auto key_of = [&](uint32 query) { return row_key(row_of(all[query].row)); };
-	const std::span<uint32> by_row(arena_.allocate<uint32>(all.size()), all.size());
-	std::iota(by_row.begin(), by_row.end(), 0);
-	std::ranges::sort(by_row, {}, key_of);
-	hidden_ = arena_.allocate<std::span<const uint32>>(all.size());
-	std::fill_n(hidden_, all.size(), std::span<const uint32>());
 	for (pages::RecallQuery &query : all)
 		query.left_out = {&query.row, 1};
+	ArenaVector<RowToHide> rows;
+	rows.init(arena_, all.size());
+	if (!find_groups(rows))
+		rows.clear();
+	const std::span<Hole> holes(arena_.allocate<Hole>(all.size()), all.size());
+	for (Hole &hole : holes) {
+		hole = {};
+		hole.records.init(arena_, 1);
+		hole.edges.init(arena_, 0);
+		hole.rows.init(arena_, 1);
+	}
+	for (const RowToHide &row : rows)
+		holes[row.query].is_group = true;
+	for (uint32 query = 0; query < all.size(); query++)
+		rows.push_back({pg::row_at(all[query].row), query});
+	std::ranges::sort(rows, {}, &RowToHide::key);
+	find_nodes(rows, holes);
 
+	hidden_ = arena_.allocate<std::span<const uint32>>(all.size());
+	for (uint32 query = 0; query < all.size(); query++) {
+		const Hole &hole = holes[query];
+		hidden_[query] = {};
+		if (hole.has_own_row && !hole.must_stay && !hole.may_cut_graph()) {
+			hidden_[query] = hole.records;
+			all[query].left_out = hole.rows;
+		}
+	}
+}
+
+/* `rows` are sorted by key. */
+void GraphRecallRun::find_nodes(std::span<const RowToHide> rows, std::span<Hole> holes)
+{
 	const auto look_at = [&](uint32 node, ConstNodeRecord record) {
-		for (int i = 0; record.bytes != nullptr && i < record.header().row_count; i++)
-			for (const uint32 query : std::ranges::equal_range(by_row, row_key(record.header().rows[i]), {}, key_of))
-				hide_node(query, node, record);
+		for (int i = 0; record.bytes != nullptr && i < record.header().row_count; i++) {
+			const uint64 key = pg::row_at(tid_of(record.header().rows[i]));
+			for (const RowToHide &row : std::ranges::equal_range(rows, key, {}, &RowToHide::key)) {
+				holes[row.query].has_own_row |= key == pg::row_at(queries()[row.query].row);
+				add_node(holes[row.query], node, record);
+			}
+		}
 	};
 	PGAlignedBlock page;
 	for (BlockNumber block = kMetaBlock + 1, end = RelationGetNumberOfBlocks(index_); block < end; block++, poll()) {
@@ -76,26 +161,21 @@ bool GraphRecallRun::may_have_twins(ConstNodeRecord record)
 	return found;
 }
 
-/* Some nodes stay. One with few edges may be the only link between its neighbours, as in rows along a line. One at the
- * highest level may be the entry point. One with twins is the only way to them. */
-void GraphRecallRun::hide_node(uint32 query, uint32 node, ConstNodeRecord record)
+/* A node at the highest level may be the entry point. A node with twins outside the hole is the only way to them. */
+void GraphRecallRun::add_node(Hole &hole, uint32 node, ConstNodeRecord record)
 {
-	constexpr int kFewEdges = 4;
 	const NodeHeader &header = record.header();
-	const uint32 *edges = record.ids();
-	if (header.slots_used - std::count(edges, edges + header.slots_used, kNoNode) <= kFewEdges ||
-		header.top_level >= meta_.state.entry_level || may_have_twins(record))
+	if (std::ranges::count(hole.records, node) > 0)
 		return;
-	auto *rows = arena_.allocate<ItemPointerData>(header.row_count);
-	std::transform(header.rows, header.rows + header.row_count, rows, tid_of);
-	queries()[query].left_out = {rows, header.row_count};
-	auto *records = arena_.allocate<uint32>(header.top_level + 1);
-	size_t count = 0;
-	while (node != kNoNode && count <= header.top_level) {
-		records[count++] = node;
-		graph_.visit(std::exchange(node, kNoNode), [&](ConstNodeRecord level) { node = level.header().up; });
+	hole.must_stay |= header.top_level >= meta_.state.entry_level || (!hole.is_group && may_have_twins(record));
+	for (const RowId &row : std::span(header.rows, header.row_count))
+		hole.rows.push_back(tid_of(row));
+	for (const uint32 id : std::span(record.ids(), header.slots_used))
+		hole.edges.push_back(id);
+	for (int level = 0; node != kNoNode && level <= header.top_level; level++) {
+		hole.records.push_back(node);
+		graph_.visit(std::exchange(node, kNoNode), [&](ConstNodeRecord upper) { node = upper.header().up; });
 	}
-	hidden_[query] = {records, count};
 }
 
 /* The power is fitted (hnsw/recall/README.md). Coarse codes cause misses that have nothing to do with the hole. */
@@ -112,7 +192,7 @@ double GraphRecallRun::corrected(double misses, uint32 k) const
 void GraphRecallRun::prepare_scan(IndexScanDesc scan, uint32 query, uint32 k)
 {
 	const std::span<const uint32> hidden = hidden_ != nullptr ? hidden_[query] : std::span<const uint32>();
-	expect_rows(scan, k + (hidden.empty() ? queries()[query].left_out.size() : 0), {ef, hidden});
+	expect_rows(scan, k + (hidden.empty() ? queries()[query].left_out.size() : 0), {ef, hidden, iteration});
 }
 
 /* ---- the true nearest rows ---- */

@@ -3,6 +3,7 @@
  */
 #pragma once
 
+#include "hnsw/pages/options.h"
 #include "hnsw/pages/page_graph.h"
 #include "pages/recall.h"
 #include "vecext/batch/pair_screen.h"
@@ -23,16 +24,26 @@ public:
 	/* After that: turns the share of k rows that were missed into the share that new queries would miss. */
 	double corrected(double misses, uint32 k) const;
 
-	uint32 ef = 0; /* of all searches; 0 leaves it to the settings */
+	uint32 ef = 0;                                 /* of all searches; 0 leaves it to the settings */
+	IterativeScan iteration = IterativeScan::kOff; /* applies together with ef */
 
 private:
+	struct Hole;
+	struct RowToHide {
+		uint64 key; /* pg::row_at() */
+		uint32 query;
+	};
+
 	void prepare_scan(IndexScanDesc scan, uint32 query, uint32 k) override;
 	bool is_indexed(Datum value) override;
 	void compare(std::span<const Row> rows) override;
 	void poll() override;
 
 	bool may_have_twins(ConstNodeRecord record);
-	void hide_node(uint32 query, uint32 node, ConstNodeRecord record);
+	size_t size_of_group(Datum value, std::span<const pages::NearRow> nearest);
+	bool find_groups(ArenaVector<RowToHide> &rows);
+	void find_nodes(std::span<const RowToHide> rows, std::span<Hole> holes);
+	void add_node(Hole &hole, uint32 node, ConstNodeRecord record);
 	void prepare_screen();
 
 	void (*give_way_)();
@@ -40,7 +51,7 @@ private:
 	MetaPage meta_;
 	IndexFormat table_format_; /* the index's, but values keep the precision that they have in the table */
 	PageGraph graph_;
-	std::span<const uint32> *hidden_ = nullptr; /* for each query: its node's records */
+	std::span<const uint32> *hidden_ = nullptr; /* for each query: the records of its hole */
 	double unknown_ = 0;                        /* share of the nearest rows */
 	CodeSpace space_ = {};
 	batch::PairScreen screen_;

@@ -132,7 +132,7 @@ ScanWants aim_search(IndexSearch *search, uint32 k, bool is_filtered)
 {
 	const IndexReader &reader = search->reader;
 	if (const uint32 ef = search->given.probe.ef; ef > 0) {
-		search->aim = {{}, {ef, IterativeScan::kOff, false}, ef, {}};
+		search->aim = {{}, {ef, search->given.probe.iteration, false}, ef, {}};
 		return search->aim.wants;
 	}
 	if (!search->is_described) {

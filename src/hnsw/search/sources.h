@@ -27,8 +27,9 @@ MemoryContext query_context(const IndexSearch *search);
 
 /* For a search that measures recall. */
 struct RecallProbe {
-	uint32 ef = 0;                       /* if not 0, it replaces all settings of effort */
-	std::span<const uint32> hidden = {}; /* records that the search must not meet */
+	uint32 ef = 0;                                 /* if not 0, it replaces all settings of effort */
+	std::span<const uint32> hidden = {};           /* records that the search must not meet */
+	IterativeScan iteration = IterativeScan::kOff; /* applies together with ef */
 };
 
 struct GraphQuery {
