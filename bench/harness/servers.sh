@@ -1,7 +1,8 @@
 # shellcheck shell=bash
-# servers.sh: the private PostgreSQL, and pgvector's in its chroot. Both have the same settings.
+# servers.sh: the private PostgreSQL, and pgvector's in its chroot or from PGVECTOR_BIN. Both have the same settings.
 
 server=$WORK/bench-server
+peer_server=$WORK/bench-pgvector
 chroot=build/pgvector
 
 # Measuring in the background would take CPU time, and change the default effort in the middle of a run.
@@ -21,7 +22,20 @@ start_server() {
 	eval "$(test/harness/server.sh env "$server")"
 	for database in bench_vecext bench_pgvector; do psql -qc "CREATE DATABASE $database" postgres; done
 	[ "$PGVECTOR" != chroot ] || start_chroot
+	[ -z "$PGVECTOR_BIN" ] || start_peer_server
 }
+
+start_peer_server() {
+	local host
+	say "starting pgvector's server from $PGVECTOR_BIN"
+	remove_peer_server
+	peer_settings | STAGE_BIN=$PGVECTOR_BIN xargs test/harness/server.sh start "$peer_server"
+	host=$(eval "$(test/harness/server.sh env "$peer_server")" && echo "$PGHOST")
+	psql -qXh "$host" -c "CREATE DATABASE bench_pgvector" postgres
+	PGVECTOR_SERVER="host=$host dbname=bench_pgvector"
+}
+
+remove_peer_server() { STAGE_BIN=$PGVECTOR_BIN test/harness/server.sh remove "$peer_server"; }
 
 start_chroot() {
 	local address
@@ -34,7 +48,9 @@ start_chroot() {
 
 stop_servers() {
 	[ -n "${server_runs:-}" ] || return 0
+	server_runs=
 	test/harness/server.sh remove "$server"
+	[ -z "$PGVECTOR_BIN" ] || remove_peer_server
 	[ "$PGVECTOR" != chroot ] || bench/peer/pgvector-chroot remove "$chroot"
 	[ -z "${huge_pages_before:-}" ] || echo "$huge_pages_before" >/proc/sys/vm/nr_hugepages
 }
@@ -47,6 +63,7 @@ server_settings() {
 	settings=(shared_buffers="${SHARED_BUFFERS:-$((memory / 4))MB}" maintenance_work_mem="$((memory / 5))MB"
 		effective_cache_size="$((memory / 2))MB" max_wal_size=16GB checkpoint_timeout=1h
 		max_parallel_maintenance_workers="$THREADS" autovacuum=off jit=off)
+	[ -z "${stock_settings:-}" ] || settings=(shared_buffers="${SHARED_BUFFERS:-128MB}")
 	[ "$PRELOAD" = no ] || settings+=(shared_preload_libraries=vecext)
 	[ "$HUGE_PAGES" = no ] || settings+=(huge_pages=on)
 	printf '%s\n' "${settings[@]}"

@@ -4,7 +4,7 @@
 
 has_pgvector() {
 	[[ " $PEERS " = *" pgvector "* ]] || return 1
-	[ "$PGVECTOR" = chroot ] || [ -n "$PGVECTOR_SERVER" ] || [ -e "$(pg_config --pkglibdir)/vector.so" ]
+	[ "$PGVECTOR" = chroot ] || [ -n "$PGVECTOR_BIN$PGVECTOR_SERVER" ] || [ -e "$(pg_config --pkglibdir)/vector.so" ]
 }
 
 sql_systems() {

@@ -5,16 +5,22 @@
 ## pgvector-text384  the same on 50,000 real embeddings
 ## pgvector-pooled768 the same on 100,000 hard ones
 scenario_pgvector() {
-	has_pgvector || fail "pgvector-SET needs pgvector (PGVECTOR or PGVECTOR_SERVER), and at most 2,000 dimensions"
+	has_pgvector || fail "pgvector-SET needs pgvector (PGVECTOR, PGVECTOR_BIN or PGVECTOR_SERVER), and at most 2,000 dimensions"
 	start_server
 	measure_dense beside_pgvector.py --graph "$(graph_options)" --server "$(connection_of pgvector)"
 }
 
-## join-SET          unprepared searches beside pgvector, alone and under joins that keep 95, 50 and 10 % of the rows
-## join-text384      the same on 50,000 real embeddings
-scenario_join() {
-	start_server
-	measure_dense joins.py --graph "$(graph_options)" --pgvector "$(! has_pgvector || connection_of pgvector)"
+## application-SET   unprepared statements with stock settings: permissions, new connections, partitions, a burst of writes
+##                     ONLY="plain connection join in exists array policy-in policy-exists policy-owner
+##                     partitions-build partitions-search partitions-memory burst"; "policy" and "partitions" mean all three
+## application-text384 the same on 50,000 real embeddings
+## application-pooled768 the same on 100,000 hard ones
+scenario_application() {
+	stop_servers
+	stock_settings=yes start_server
+	PYTHONPATH=bench/dense measure_dense ../application/measure.py --graph "$(graph_options)" --only "$ONLY" \
+		--pgvector "$(! has_pgvector || connection_of pgvector)"
+	stop_servers
 }
 
 ## copy-SET          the packed copy beside pages, SymphonyQG and Qdrant's engine: searches, filters, a writer
