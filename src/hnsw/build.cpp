@@ -227,6 +227,7 @@ void start_builder(Build *build)
 void link_loaded(Build *build)
 {
 	begin_build_phase(kPhaseGraph, PROGRESS_CREATEIDX_TUPLES_TOTAL, build->rows);
+	build->builder->limit_threads(pg::threads_for_rows(build->builder->node_count(), build->format.dims));
 	raise_if_failed(build, build->builder->link_pending(interrupts_of(build), &build->linked));
 	finish_gpu_helper(build->gpu);
 	report_tuples(static_cast<double>(build->linked));
@@ -438,7 +439,7 @@ void write_and_fill(void *context, int member) noexcept
 void write_run(const RecordRun &run, pages::BulkPages *pages)
 {
 	const Build *build = run.build;
-	const int threads = pg::maintenance_threads();
+	const int threads = pg::threads_for_rows(build->builder->node_count(), build->format.dims);
 	WriteTeam team = {
 		.run = &run,
 		.pages = pages,

@@ -3,6 +3,8 @@
  */
 #pragma once
 
+#include <algorithm>
+
 #include <unistd.h>
 
 #include "pg/compat.h"
@@ -20,6 +22,15 @@ inline int maintenance_threads()
 {
 	const int cpus = static_cast<int>(sysconf(_SC_NPROCESSORS_ONLN));
 	return startable_threads(Max(1, Min(1 + max_parallel_maintenance_workers, cpus)));
+}
+
+/* The same for a graph of so many rows. OpenMP's threads spin for milliseconds between jobs, so each must get far
+ * more work than that. */
+inline int threads_for_rows(uint64 rows, uint32 dims)
+{
+	constexpr uint64 kElementsPerThread = 1 << 20, kLeastDims = 512, kMostDims = 4096;
+	const uint64 useful = rows * std::clamp<uint64>(dims, kLeastDims, kMostDims) / kElementsPerThread;
+	return useful <= 1 ? 1 : static_cast<int>(std::min<uint64>(useful, maintenance_threads()));
 }
 
 /* Returns the error that f() raises, in the current context, or null. An error must not leave while other threads

@@ -78,6 +78,9 @@ public:
 	/* The part of the files that linking reads again and again. */
 	size_t bytes_to_cache() const noexcept;
 
+	/* Lowers BuildOptions::threads, once the number of points is known. */
+	void limit_threads(int threads) noexcept;
+
 	/* Inserts all points added so far into the graph, with all threads. The first
 	 * call fixes the centre: the mean of what was added until then (of a bounded
 	 * sample). `progress` (or null) counts rows done. */

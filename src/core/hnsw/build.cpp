@@ -498,6 +498,11 @@ size_t GraphBuilder::bytes_to_cache() const noexcept
 	return bytes_in_files() - (reads_values_once && state_->values.in_file() ? state_->values.usable() : 0);
 }
 
+void GraphBuilder::limit_threads(int threads) noexcept
+{
+	state_->options.threads = std::clamp(threads, 1, state_->options.threads);
+}
+
 Status GraphBuilder::link_pending(const Interrupts &interrupts, std::atomic<uint64_t> *progress) noexcept
 {
 	GraphState &state = *state_;
