@@ -131,7 +131,6 @@ Segment attach_segment(int id, size_t bytes)
 	if (lead > 0)
 		munmap(area, lead);
 	munmap(memory + bytes, kExtentBytes - lead);
-	madvise(memory, bytes, MADV_HUGEPAGE);
 	madvise(memory, bytes, MADV_DONTDUMP);
 	return {id, memory, bytes};
 }
@@ -145,6 +144,7 @@ void release_segment(const Segment &segment)
 bool fill_extent(std::byte *extent)
 {
 	constexpr int kCollapse = 25;
+	madvise(extent, kExtentBytes, MADV_HUGEPAGE);
 	(void)*static_cast<volatile std::byte *>(extent);
 	return madvise(extent, kExtentBytes, kCollapse) == 0;
 }

@@ -23,6 +23,15 @@ namespace {
 /* Replay waits for the end of a turn when it needs to lock the index. */
 constexpr int kMillisecondsPerCopyTurn = 200, kMillisecondsPerStandbyTurn = 50;
 
+constexpr uint64 kFewestRowsForCopy = 1000;
+
+/* Partitions come in hundreds, so whole extents would multiply their memory. */
+bool gets_sparse_copy(Relation index, uint64 records)
+{
+	constexpr uint64 kMostRecords = 100000;
+	return index->rd_rel->relispartition && records <= kMostRecords;
+}
+
 /* Of all levels: each has one in m of the nodes below. */
 uint64 estimated_records(Relation index, const MetaPage &meta, const CopyEntry &entry)
 {
@@ -33,12 +42,13 @@ uint64 estimated_records(Relation index, const MetaPage &meta, const CopyEntry &
 /* The index can double before its copy must be built anew. Unused capacity costs only its tables. */
 packed::Shape shape_for(Relation index, const IndexFormat &format, uint64 records, bool lean)
 {
-	constexpr uint64 kLeastRoom = 8192, kMost = PG_UINT32_MAX - 1;
+	constexpr uint64 kLeastRoom = 8192, kRoomIfSparse = 1024, kMost = PG_UINT32_MAX - 1;
 	const uint64 blocks = RelationGetNumberOfBlocks(index);
 	return {
 		.dims = padded_dims(format.dims),
 		.groups = (format.slots[0] + packed::kGroupSlots - 1) / packed::kGroupSlots,
-		.records = static_cast<uint32>(Min(2 * records + kLeastRoom, kMost)),
+		.records = static_cast<uint32>(
+			Min(2 * records + (gets_sparse_copy(index, records) ? kRoomIfSparse : kLeastRoom), kMost)),
 		.nodes = static_cast<uint32>(Min((2 * blocks + kLeastRoom) << format.slot_bits, kMost)),
 		.lean = lean,
 	};
@@ -53,16 +63,17 @@ void request_copy(Relation index, const EntryRef &ref, int level)
 	const bool lean = meta.format.exact_in_heap() || shrinks || (debug_lean_copy && meta.format.compact != 0);
 	const packed::Shape graph = shape_for(index, meta.format, records, lean);
 	const CopyShape shape = {graph, RecoveryInProgress() ? graph.nodes >> meta.format.slot_bits : 0,
-							 meta.format.compact != 0 && !graph.lean};
+							 meta.format.compact != 0 && !graph.lean, gets_sparse_copy(index, records)};
 	const uint64 bytes = copy_bytes(shape, static_cast<uint32>(Min(records, graph.records)));
 	request_segment(ref, shape, bytes);
 	const Refusal refusal = ref.entry->refusal;
 	if (!ref.is_current() && refusal != Refusal::kNone)
-		ereport(level, (errmsg("hnsw index \"%s\" gets no %s copy: %s", RelationGetRelationName(index),
-							   shape.can_shrink ? "full packed" : "packed", refusal_text(refusal)),
-						errdetail("The copy needs about %llu MB. %s", static_cast<unsigned long long>(bytes >> 20),
-								  shape.can_shrink ? "A lean one is tried instead."
-												   : "Searches read the index's pages instead.")));
+		ereport(level,
+				(errmsg("hnsw index \"%s\" gets no %s copy: %s", RelationGetRelationName(index),
+						shape.can_shrink ? "full packed" : "packed", refusal_text(refusal)),
+				 errdetail("The copy needs about %llu MB. %s", static_cast<unsigned long long>(Max(bytes >> 20, 1)),
+						   shape.can_shrink ? "A lean one is tried instead."
+											: "Searches read the index's pages instead.")));
 }
 
 /* Inserts change the metapage without kGraphLock, so the stamp is taken under the page's lock. */
@@ -131,16 +142,25 @@ uint64 estimated_nodes(Relation index, const MetaPage &meta)
 
 bool is_worth_a_copy(Relation index, const IndexFormat &format, uint64 rows)
 {
-	/* A copy takes at least one extent, and an entry. A quarter of the entries stay for large indexes. */
-	constexpr uint64 kFewestRows = 1000, kFewestElements = platform::kExtentBytes / sizeof(float);
+	constexpr uint64 kFewestRowsOfPartition = 100, kFewestElements = platform::kExtentBytes / sizeof(float);
+	/* A quarter of the entries stay for large indexes. Copies in whole extents waste memory, so there are fewer. */
+	constexpr uint32 kMostInUse = kMostCopies / 4 * 3, kMostInExtents = 96;
 	if (rows >= kRowsOfLargeIndex || option_copy(index) == CopyOption::kKeep)
 		return true;
-	if (rows < kFewestRows || (rows * format.dims < kFewestElements && !searches_exactly(index)) ||
-		copy_directory() == nullptr)
+	const bool is_sparse = gets_sparse_copy(index, rows);
+	const bool repays_extent =
+		rows >= kFewestRowsForCopy && (rows * format.dims >= kFewestElements || searches_exactly(index));
+	if (!(is_sparse ? rows >= kFewestRowsOfPartition : repays_extent) || copy_directory() == nullptr)
 		return false;
 	const uint32 now = now_in_seconds();
-	const auto is_in_use = [&](const CopyEntry &entry) { return entry.has_segment() && !is_idle(entry, now); };
-	return std::ranges::count_if(copy_directory()->in_use(), is_in_use) < int64{kMostCopies} / 4 * 3;
+	uint32 in_use = 0, in_extents = 0;
+	for (const CopyEntry &entry : copy_directory()->in_use())
+		if (entry.state >= CopyState::kWanted && !is_idle(entry, now) &&
+			entry.file != pg::relation_file_number(index)) {
+			in_use++;
+			in_extents += entry.has_segment() && !entry.shape.is_sparse;
+		}
+	return in_use < kMostInUse && (is_sparse || in_extents < kMostInExtents);
 }
 
 bool build_copy_for_a_while(Relation index, int level)
@@ -191,6 +211,8 @@ bool want_copy_for_changes(Relation index, uint64 rows)
 	if (!meta.format.relies_on_copy() || !can_have_copy(index, meta.format) || !may_have_copy(index) ||
 		meta.state.entry_point == kNoNode || rows * kNodesPerRow < nodes || !is_worth_a_copy(index, meta.format, nodes))
 		return false;
+	if (nodes < kFewestRowsForCopy && option_copy(index) != CopyOption::kKeep)
+		return false; /* only searches repay the copy of a small partition */
 	const EntryRef ref = find_or_add_entry(index);
 	if (ref.entry == nullptr || ref.entry->is_refused(now_in_seconds()))
 		return false;

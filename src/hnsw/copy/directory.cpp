@@ -1,5 +1,5 @@
 /*
- * directory.cpp: see directory.h. It takes its few kilobytes from the room that PostgreSQL leaves
+ * directory.cpp: see directory.h. It takes its memory from the room that PostgreSQL leaves
  * spare, so it needs no preloading.
  */
 #include "hnsw/copy/directory.h"
@@ -30,6 +30,16 @@ bool is_entry_of(const CopyEntry &entry, const pg::RelationFile &file)
 	/* Without it, ARM may do the plain reads after the caller's next look at the generation. */
 	std::atomic_thread_fence(std::memory_order_acquire);
 	return is_same;
+}
+
+EntryRef match_entry(CopyEntry &entry, const pg::RelationFile &file)
+{
+	while (is_entry_of(entry, file)) {
+		const EntryRef ref = {&entry, entry.generation};
+		if (is_entry_of(entry, file) && ref.is_current())
+			return ref;
+	}
+	return {};
 }
 
 /* An unused entry, else the one without a copy that was searched longest ago. */
@@ -118,11 +128,15 @@ EntryRef find_entry(const pg::RelationFile &file)
 	CopyDirectory *directory = copy_directory();
 	if (directory == nullptr)
 		return {};
+	constexpr uint32 kHints = 2039; /* a prime, because the files of partitions have regular numbers */
+	static uint16 last_places[kHints];
+	uint16 &place = last_places[file.number % kHints];
+	if (const EntryRef ref = match_entry(directory->entries[place], file); ref.entry != nullptr)
+		return ref;
 	for (CopyEntry &entry : directory->in_use())
-		while (is_entry_of(entry, file)) {
-			const EntryRef ref = {&entry, entry.generation};
-			if (is_entry_of(entry, file) && ref.is_current())
-				return ref;
+		if (const EntryRef ref = match_entry(entry, file); ref.entry != nullptr) {
+			place = &entry - directory->entries;
+			return ref;
 		}
 	return {};
 }

@@ -21,7 +21,7 @@ extern "C" {
 
 namespace vecext::hnsw {
 
-constexpr uint32 kMostCopies = 128;
+constexpr uint32 kMostCopies = 512;
 
 enum class CopyState : uint8 {
 	kUnused,
@@ -40,6 +40,7 @@ struct CopyShape {
 	packed::Shape graph;
 	uint32 replayed_blocks;  /* on a standby, block numbers lie below this; 0 on a primary */
 	bool can_shrink = false; /* a lean copy can take its place */
+	bool is_sparse = false;  /* it takes memory page by page, and not in whole extents */
 };
 
 struct CopyEntry {

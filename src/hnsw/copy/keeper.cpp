@@ -173,10 +173,10 @@ void serve_request(CopyEntry &entry, HeldCopy &held)
 		drop_copy(ref, refusal);
 		return;
 	}
-	const platform::Segment segment = platform::create_segment(copy_bytes(shape, shape.graph.records));
+	const platform::Segment segment = platform::create_segment(segment_bytes(shape));
 	if (segment.memory == nullptr) {
 		ereport(LOG, (errmsg("could not create a shared memory segment of %llu bytes for a packed copy: %m",
-							 static_cast<unsigned long long>(copy_bytes(shape, shape.graph.records)))));
+							 static_cast<unsigned long long>(segment_bytes(shape)))));
 		drop_copy(ref, Refusal::kNoSegment);
 		return;
 	}

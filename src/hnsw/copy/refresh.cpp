@@ -55,20 +55,17 @@ bool note_outgrown(const Refresh &refresh)
 
 bool fill_memory_for(const Refresh &refresh, uint32 record)
 {
-	CopyHeader &header = refresh.header;
-	while (header.filled_bytes < copy_bytes(refresh.copy.shape(), record + 1)) {
-		const Refusal refusal =
-			reserve_copy_memory(refresh.copy.ref, header.filled_bytes + platform::kExtentBytes, platform::kExtentBytes);
-		if (refusal != Refusal::kNone) {
-			if (refresh.copy.ref.is_current())
-				ereport(LOG, (errmsg("dropping the packed copy of hnsw index \"%s\", which has no room to grow",
-									 RelationGetRelationName(refresh.index))));
-			return refresh.give_up(refusal);
-		}
-		if (platform::fill_extent(refresh.copy.segment.memory + header.filled_bytes))
-			header.huge_bytes += platform::kExtentBytes;
-		header.filled_bytes += platform::kExtentBytes;
+	const uint64 filled = refresh.header.filled_bytes, needed = copy_bytes(refresh.copy.shape(), record + 1);
+	if (needed <= filled)
+		return true;
+	const Refusal refusal = reserve_copy_memory(refresh.copy.ref, needed, needed - filled);
+	if (refusal != Refusal::kNone) {
+		if (refresh.copy.ref.is_current())
+			ereport(LOG, (errmsg("dropping the packed copy of hnsw index \"%s\", which has no room to grow",
+								 RelationGetRelationName(refresh.index))));
+		return refresh.give_up(refusal);
 	}
+	fill_copy(refresh.copy, record);
 	return true;
 }
 

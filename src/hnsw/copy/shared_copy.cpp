@@ -23,13 +23,25 @@ uint64 replay_offset(const packed::Shape &shape)
 	return TYPEALIGN64(packed::kCacheLine, changed_offset(shape) + uint64{shape.nodes} * sizeof(uint32));
 }
 
-uint64 graph_offset(const CopyShape &shape)
+uint64 end_of_own_tables(const CopyShape &shape)
 {
 	if (shape.replayed_blocks == 0)
 		return replay_offset(shape.graph);
 	const uint64 tables =
 		shape.graph.records * sizeof(uint64) + shape.replayed_blocks * (sizeof(uint32) + sizeof(uint8));
 	return TYPEALIGN64(packed::kCacheLine, replay_offset(shape.graph) + tables);
+}
+
+/* The records of a sparse copy begin with an extent, so that its mostly untouched tables share no huge page with them. */
+uint64 graph_offset(const CopyShape &shape)
+{
+	const uint64 least = end_of_own_tables(shape), tables = shape.graph.table_bytes();
+	return shape.is_sparse ? TYPEALIGN64(platform::kExtentBytes, least + tables) - tables : least;
+}
+
+uint64 bytes_of_extents(const CopyShape &shape, uint32 records)
+{
+	return TYPEALIGN64(platform::kExtentBytes, graph_offset(shape) + shape.graph.bytes_for(records));
 }
 
 void detach_copy(SharedCopy &copy)
@@ -60,7 +72,7 @@ void attach_copy(const EntryRef &ref, SharedCopy &copy)
 	});
 	if (id < 0)
 		return;
-	const platform::Segment segment = platform::attach_segment(id, copy_bytes(shape, shape.graph.records));
+	const platform::Segment segment = platform::attach_segment(id, segment_bytes(shape));
 	if (segment.memory == nullptr) {
 		drop_copy(ref, Refusal::kNoSegment);
 		return;
@@ -74,14 +86,37 @@ void attach_copy(const EntryRef &ref, SharedCopy &copy)
 		.changed = reinterpret_cast<uint32 *>(segment.memory + changed_offset(shape.graph)),
 		.replay = replay_tables(shape, segment.memory),
 		.graph = packed::Graph::view(shape.graph, &header->graph, segment.memory + graph_offset(shape)),
+		.is_sparse = shape.is_sparse,
 	};
 }
 
 } /* namespace */
 
+uint64 segment_bytes(const CopyShape &shape)
+{
+	return bytes_of_extents(shape, shape.graph.records);
+}
+
+/* A sparse copy touches all of its hash table of rows. What it touches of the other tables is an estimate. */
 uint64 copy_bytes(const CopyShape &shape, uint32 records)
 {
-	return TYPEALIGN64(platform::kExtentBytes, graph_offset(shape) + shape.graph.bytes_for(records));
+	constexpr uint64 kStep = 16 << 10, kTableBytesPerRecord = 32;
+	if (!shape.is_sparse)
+		return bytes_of_extents(shape, records);
+	const uint64 of_records = records * (shape.graph.record_bytes() + kTableBytesPerRecord);
+	return kStep + TYPEALIGN64(kStep, shape.graph.row_slots() * sizeof(uint64) + of_records);
+}
+
+/* An extent of a sparse copy becomes a huge page only when records have filled it. */
+void fill_copy(const SharedCopy &copy, uint32 record)
+{
+	CopyHeader &header = *copy.header;
+	header.filled_bytes = copy_bytes(copy.shape(), record + 1);
+	std::byte *first = copy.is_sparse ? copy.graph.codes : copy.segment.memory;
+	const uint64 bytes = copy.is_sparse ? record * copy.graph.stride : header.filled_bytes.load();
+	for (; header.extents < bytes / platform::kExtentBytes; header.extents++)
+		if (platform::fill_extent(first + header.extents * platform::kExtentBytes))
+			header.huge_bytes += platform::kExtentBytes;
 }
 
 const SharedCopy *AttachedCopies::find(const EntryRef &ref)
@@ -109,8 +144,8 @@ void AttachedCopies::detach_dropped()
 	if (drops_seen_ == drops)
 		return;
 	drops_seen_ = drops;
-	for (SharedCopy &copy : copies_)
-		if (!copy.ref.is_current())
+	for (SharedCopy &copy : std::span(copies_, copy_directory()->used))
+		if (copy.ref.entry != nullptr && !copy.ref.is_current())
 			detach_copy(copy);
 }
 

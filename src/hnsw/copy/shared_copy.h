@@ -31,6 +31,7 @@ struct CopyHeader {
 	uint32 last_linked;     /* the record up to which the builder has linked them */
 	uint32 changed_count;
 	std::atomic<uint64> filled_bytes, huge_bytes;
+	uint32 extents; /* that fill_copy() has filled */
 	/* On a standby: the blocks that were ever put into the queue, taken from it, and applied. */
 	std::atomic<uint64> queued, taken, applied;
 };
@@ -52,13 +53,19 @@ struct SharedCopy {
 	uint32 *changed;
 	ReplayTables replay;
 	packed::Graph graph;
+	bool is_sparse;
 
 	bool follows_replay() const { return replay.blocks != 0; }
-	CopyShape shape() const { return {graph.shape, replay.blocks}; }
+	CopyShape shape() const { return {graph.shape, replay.blocks, false, is_sparse}; }
 };
 
-/* Bytes of a segment up to the end of the first `records` records, in whole extents. */
+uint64 segment_bytes(const CopyShape &shape);
+
+/* The memory that a copy takes with its first `records` records. */
 uint64 copy_bytes(const CopyShape &shape, uint32 records);
+
+/* Makes huge pages for a new record, and counts its memory in the header. The caller has reserved copy_bytes(). */
+void fill_copy(const SharedCopy &copy, uint32 record);
 
 /* The copies that a process has attached. Nothing here raises an error. */
 class AttachedCopies {
