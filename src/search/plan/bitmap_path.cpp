@@ -10,6 +10,7 @@ extern "C" {
 #include "optimizer/restrictinfo.h"
 }
 
+#include "search/plan/list_conditions.h"
 #include "search/plan/search_goal.h"
 
 namespace vecext::search {
@@ -66,8 +67,7 @@ bool gives_bitmap(PlannerInfo *root, IndexOptInfo *index, const RestrictInfo *se
 		   has_overlap(reinterpret_cast<Node *>(extract_actual_clauses(index->rel->baserestrictinfo, false)), &search);
 }
 
-/* Inlined, its variables would live across the setjmp of PG_TRY. */
-pg_noinline List *bitmap_indexes(PlannerInfo *root, const RelOptInfo *rel, const RestrictInfo *served)
+List *bitmap_indexes(PlannerInfo *root, const RelOptInfo *rel, const RestrictInfo *served)
 {
 	List *indexes = NIL;
 	ListCell *cell;
@@ -102,15 +102,8 @@ bool is_bitmap_of_use(const RelOptInfo *rel)
 	return rel->rows < kManyRows || rel->rows < rel->tuples * kMuch || !knows_values(rel);
 }
 
-} /* namespace */
-
-BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served)
+BitmapHeapPath *new_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable)
 {
-	if (!enable_bitmapscan || rel->baserestrictinfo == NIL || !is_bitmap_of_use(rel))
-		return nullptr;
-	List *const usable = bitmap_indexes(root, rel, served);
-	if (BitmapHeapPath *known = known_bitmap_path(rel, usable))
-		return known;
 	List *const paths = rel->pathlist, *const partial_paths = rel->partial_pathlist, *const indexes = rel->indexlist;
 	const bool indexscan = enable_indexscan, indexonlyscan = enable_indexonlyscan;
 	BitmapHeapPath *volatile found = nullptr;
@@ -132,6 +125,48 @@ BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel, const RestrictIn
 	}
 	PG_END_TRY();
 	return found;
+}
+
+BitmapHeapPath *own_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable)
+{
+	if (!is_bitmap_of_use(rel))
+		return nullptr;
+	BitmapHeapPath *known = known_bitmap_path(rel, usable);
+	return known != nullptr ? known : new_bitmap_path(root, rel, usable);
+}
+
+/* The added conditions exist only while the paths are made. */
+BitmapHeapPath *bitmap_path_with(PlannerInfo *root, RelOptInfo *rel, List *usable, const List *added)
+{
+	const auto change_conditions = [&](List *(*change)(const List *, const List *)) {
+		rel->baserestrictinfo = change(rel->baserestrictinfo, added);
+		ListCell *cell;
+		foreach (cell, usable) {
+			IndexOptInfo *index = lfirst_node(IndexOptInfo, cell);
+			index->indrestrictinfo = change(index->indrestrictinfo, added);
+		}
+	};
+	change_conditions(list_concat_copy);
+	BitmapHeapPath *found = new_bitmap_path(root, rel, usable);
+	change_conditions(list_difference_ptr);
+	return found;
+}
+
+} /* namespace */
+
+const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served)
+{
+	auto *paths = static_cast<FilterPaths *>(palloc0(sizeof(FilterPaths)));
+	paths->lists = list_conditions(root, rel);
+	if (!enable_bitmapscan || rel->baserestrictinfo == NIL)
+		return paths;
+	List *const usable = bitmap_indexes(root, rel, served);
+	paths->bitmap = own_bitmap_path(root, rel, usable);
+	const List *added = index_conditions(root, rel, paths->lists);
+	BitmapHeapPath *other = added != NIL ? bitmap_path_with(root, rel, usable, added) : nullptr;
+	if (other != nullptr && (paths->bitmap == nullptr || bitmap_rows(rel, other) < bitmap_rows(rel, paths->bitmap)))
+		paths->list_bitmap = other;
+	return paths;
 }
 
 List *indexes_of_path(const Path *path)

@@ -14,9 +14,16 @@
 
 namespace vecext::search {
 
-/* PostgreSQL's own bitmap path for the relation's quals; null if none is of use. It leaves out the indexes for
- * `served`, which is null or a condition @@ or && that the search answers itself. */
-BitmapHeapPath *bitmap_path(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served);
+/* Which bitmap is cheaper depends on the lengths of the lists, so the node chooses at run time. Each is null if it is
+ * of no use. */
+struct FilterPaths {
+	const List *lists;           /* see list_conditions() */
+	BitmapHeapPath *bitmap;      /* PostgreSQL's own for the relation's quals */
+	BitmapHeapPath *list_bitmap; /* one that also has index_conditions() */
+};
+
+/* The bitmaps leave out the indexes for `served`, which is null or a condition @@ or && that the search answers itself. */
+const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served);
 
 /* The IndexOptInfos that an index scan or a bitmap scan reads. */
 List *indexes_of_path(const Path *path);

@@ -14,7 +14,7 @@ extern "C" {
 }
 
 #include "hnsw/cost.h"
-#include "search/plan/bitmap_path.h"
+#include "search/plan/list_conditions.h"
 
 namespace vecext::search {
 
@@ -97,18 +97,27 @@ double share_wanted(PlannerInfo *root, const SearchGoal &goal, double rows)
 	return limit_of_goal(root, goal) != NIL ? 1 : 0;
 }
 
-/* PostgreSQL expects ten values in `= ANY ($1)`, so it would sort. With ten the node is about as fast, and with
- * hundreds it spares most distances. */
-Cost saving_on_open_list(PlannerInfo *root, const Path *path, const SearchGoal &goal)
+/* PostgreSQL can only guess the length of a list, and may sort. With a short one the node is about as fast, and with
+ * a long one it spares most distances. So it undercuts the other plans, unless another condition keeps few rows. */
+bool depends_on_lists(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &filter)
 {
-	constexpr double kLongerList = 10;
+	constexpr double kFewRows = 100;
+	if (filter.lists == NIL || !is_hnsw(goal.form.index) || !goal.ordered)
+		return false;
+	const RelOptInfo *rel = goal.form.index->rel;
+	List *const others = without_lists(filter.lists, rel->baserestrictinfo);
+	return rel->tuples * clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr) >
+		   kFewRows;
+}
+
+Cost cheapest_scan(PlannerInfo *root, const Path *path)
+{
+	Cost cheapest = sequential_cost(root, path);
 	ListCell *cell;
-	foreach (cell, path->parent->baserestrictinfo) {
-		const auto *list = reinterpret_cast<const ScalarArrayOpExpr *>(lfirst_node(RestrictInfo, cell)->clause);
-		if (IsA(list, ScalarArrayOpExpr) && list->useOr && IsA(lsecond(list->args), Param) && is_hnsw(goal.form.index))
-			return kLongerList * path->rows * hnsw::uncounted_distance_cost(root, goal.form.index);
-	}
-	return 0;
+	foreach (cell, list_concat_copy(path->parent->pathlist, path->parent->partial_pathlist))
+		if (const auto *other = static_cast<const Path *>(lfirst(cell)); other->param_info == path->param_info)
+			cheapest = std::min(cheapest, other->total_cost);
+	return cheapest;
 }
 
 /* During a load, pending rows can make a sort of the table look cheaper. A forced generic plan would go on sorting
@@ -119,7 +128,16 @@ bool outlasts_pending_rows(const PlannerInfo *root, const SearchGoal &goal)
 		   bms_membership(root->all_baserels) == BMS_SINGLETON;
 }
 
-void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const BitmapHeapPath *bitmap)
+/* Makes a share of the rows cost no more than `most`. The planner interpolates between startup and total. */
+void cap_cost(Path *path, double share, Cost most)
+{
+	if (most >= path->startup_cost + (path->total_cost - path->startup_cost) * share)
+		return;
+	path->startup_cost = std::min(path->startup_cost, most);
+	path->total_cost = path->startup_cost + (most - path->startup_cost) / share;
+}
+
+void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const FilterPaths &filter)
 {
 	const Path *plain = plain_scan(root, goal, path);
 	const double share = share_wanted(root, goal, path->rows);
@@ -128,16 +146,14 @@ void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const Bi
 	path->total_cost = path->startup_cost + (plain->total_cost - plain->startup_cost) * reach * kDiscount;
 	if (goal.ranged && share <= 0)
 		path->startup_cost = path->total_cost;
-	if (share <= 0 || (bitmap == nullptr && !outlasts_pending_rows(root, goal)))
+	if (share <= 0)
 		return;
-	/* The planner interpolates between startup and total by the share of rows. */
-	const Cost limited = path->startup_cost + (path->total_cost - path->startup_cost) * share;
-	const Cost reading = bitmap != nullptr ? bitmap->path.total_cost : sequential_cost(root, path);
-	const Cost exact = exact_cost(std::max(reading - saving_on_open_list(root, path, goal), 0.0), path->rows);
-	if (exact >= limited)
-		return;
-	path->startup_cost = std::min(path->startup_cost, exact);
-	path->total_cost = path->startup_cost + (exact - path->startup_cost) / share;
+	if (filter.bitmap != nullptr)
+		cap_cost(path, share, exact_cost(filter.bitmap->path.total_cost, path->rows));
+	else if (outlasts_pending_rows(root, goal))
+		cap_cost(path, share, exact_cost(sequential_cost(root, path), path->rows));
+	if (depends_on_lists(root, goal, filter))
+		cap_cost(path, share, cheapest_scan(root, path) * kDiscount);
 }
 
 /* The node reads no more rows than a scan that answers @@ or && by the same index. */
@@ -183,13 +199,13 @@ void count_cost_of_range(PlannerInfo *root, const SearchGoal &goal)
 	charge_paths(rel->partial_pathlist, condition, uncounted);
 }
 
-void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, const BitmapHeapPath *bitmap)
+void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, const FilterPaths &filter)
 {
 	path->rows = rows_of_path(path, goal);
 	if (goal.all_rows && !(goal.ranged && goal.may_miss))
-		cost_exact_order(root, path, bitmap);
+		cost_exact_order(root, path, filter.bitmap);
 	else
-		cost_search(root, path, goal, bitmap);
+		cost_search(root, path, goal, filter);
 	if (goal.overlap != nullptr)
 		undercut_overlap_scans(path, goal);
 }

@@ -6,6 +6,7 @@
  */
 #pragma once
 
+#include "search/plan/bitmap_path.h"
 #include "search/plan/search_goal.h"
 
 namespace vecext::search {
@@ -14,7 +15,7 @@ namespace vecext::search {
  * the rest to the condition and to the relation's paths, whose rows must still be PostgreSQL's guess. */
 void count_cost_of_range(PlannerInfo *root, const SearchGoal &goal);
 
-/* Sets rows and costs. `bitmap` may be null. */
-void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, const BitmapHeapPath *bitmap);
+/* Sets rows and costs. */
+void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, const FilterPaths &filter);
 
 } /* namespace vecext::search */

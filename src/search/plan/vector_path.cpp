@@ -318,17 +318,17 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 
 List *paths_of(PlannerInfo *root, RelOptInfo *rel, const List *goals)
 {
-	BitmapHeapPath *bitmap = nullptr;
+	const FilterPaths *filter = nullptr;
 	const RestrictInfo *served = nullptr;
 	List *paths = NIL;
 	ListCell *cell;
 	foreach (cell, goals) {
-		if (paths == NIL || served != goal_at(cell)->overlap) {
+		if (filter == nullptr || served != goal_at(cell)->overlap) {
 			served = goal_at(cell)->overlap;
-			bitmap = bitmap_path(root, rel, served);
+			filter = filter_paths(root, rel, served);
 		}
-		CustomPath *custom = make_vector_path(root, *goal_at(cell), bitmap);
-		cost_vector_path(root, &custom->path, *goal_at(cell), bitmap);
+		CustomPath *custom = make_vector_path(root, *goal_at(cell), *filter);
+		cost_vector_path(root, &custom->path, *goal_at(cell), *filter);
 		paths = lappend(paths, custom);
 	}
 	return paths;

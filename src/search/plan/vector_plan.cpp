@@ -16,8 +16,8 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
-#include "search/plan/bitmap_path.h"
 #include "search/plan/late_rows.h"
+#include "search/plan/list_conditions.h"
 #include "search/plan/query_level.h"
 #include "search/plan/rows_wanted.h"
 #include "search/run/vector_scan.h"
@@ -118,12 +118,40 @@ double matching_candidates(PlannerInfo *root, const RelOptInfo *rel, const Searc
 						 clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr));
 }
 
-FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const BitmapHeapPath *bitmap, List *tested)
+double matches_of(PlannerInfo *root, const SearchGoal &goal, List *tested)
+{
+	const RelOptInfo *rel = goal.form.index->rel;
+	return is_hnsw(goal.form.index) ? matching_rows(root, rel, goal, tested)
+									: matching_candidates(root, rel, goal, tested);
+}
+
+/* The conditions on rows, with their lists rewritten. */
+struct PlanQuals {
+	List *quals = NIL;
+	List *terms = NIL; /* for ListFilter::begin() */
+};
+
+PlanQuals quals_of(const FilterPaths &paths, const List *clauses)
+{
+	PlanQuals plan;
+	ListCell *cell;
+	foreach (cell, clauses) {
+		const RestrictInfo *info = lfirst_node(RestrictInfo, cell);
+		if (info->pseudoconstant)
+			continue;
+		const ListCondition *rewritten = find_list_condition(paths.lists, info);
+		plan.quals = lappend(plan.quals, rewritten != nullptr ? rewritten->clause : info->clause);
+		plan.terms = lappend(plan.terms, rewritten != nullptr ? rewritten->terms : NIL);
+	}
+	return plan;
+}
+
+FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &paths, List *tested)
 {
 	const RelOptInfo *rel = goal.form.index->rel;
 	const double nodes = index_rows(root, rel, goal.form.index);
 	QualCost filter;
-	cost_qual_eval(&filter, extract_actual_clauses(tested, false), root);
+	cost_qual_eval(&filter, quals_of(paths, tested).quals, root);
 	return {
 		.limit = rows_of_goal(root, goal),
 		.ahead = rows_ahead(root),
@@ -131,9 +159,8 @@ FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const Bi
 		.rows = std::max(rel->tuples, 1.0),
 		.nodes = nodes,
 		.reach = nodes * goal.reach,
-		.matches = is_hnsw(goal.form.index) ? matching_rows(root, rel, goal, tested)
-											: matching_candidates(root, rel, goal, tested),
-		.members = bitmap_rows(rel, bitmap),
+		.matches = matches_of(root, goal, tested),
+		.members = bitmap_rows(rel, paths.bitmap),
 		.operators = cpu_operator_cost > 0 ? filter.per_tuple / cpu_operator_cost : 0,
 	};
 }
@@ -157,11 +184,9 @@ SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &g
 }
 
 /* Constant quals put a node of their own above the bitmap scan; there is one above ours, too. */
-const Plan *bitmap_scan_of(const List *custom_plans)
+const Plan *bitmap_scan_at(const ListCell *custom_plan)
 {
-	if (custom_plans == NIL)
-		return nullptr;
-	auto *plan = static_cast<const Plan *>(linitial(custom_plans));
+	auto *plan = static_cast<const Plan *>(lfirst(custom_plan));
 	while (plan != nullptr && !IsA(plan, BitmapHeapScan))
 		plan = outerPlan(plan);
 	if (plan == nullptr)
@@ -169,8 +194,18 @@ const Plan *bitmap_scan_of(const List *custom_plans)
 	return plan;
 }
 
-/* For each qual of the plan, the kTest bits. The bitmap knows nothing of join clauses. */
-List *tests_of(const SearchGoal &goal, const List *clauses, const List *volatiles, const Plan *bitmap_scan)
+/* A bitmap knows nothing of join clauses. */
+bool is_left_by_a_bitmap(const RelOptInfo *rel, const RestrictInfo *info, const List *custom_plans)
+{
+	ListCell *cell;
+	foreach (cell, custom_plans)
+		if (list_member(bitmap_scan_at(cell)->qual, info->clause) || !list_member_ptr(rel->baserestrictinfo, info))
+			return true;
+	return false;
+}
+
+/* For each qual of the plan, the kTest bits. */
+List *tests_of(const SearchGoal &goal, const List *clauses, const List *volatiles, const List *custom_plans)
 {
 	IndexOptInfo *index = goal.form.index;
 	List *tests = NIL;
@@ -185,15 +220,14 @@ List *tests_of(const SearchGoal &goal, const List *clauses, const List *volatile
 			test |= kTestOnResult;
 		else if (!is_true_of_index(index, info) && info != goal.overlap)
 			test |= kTestOnIndex;
-		if (bitmap_scan != nullptr &&
-			(list_member(bitmap_scan->qual, info->clause) || !list_member_ptr(index->rel->baserestrictinfo, info)))
+		if (is_left_by_a_bitmap(index->rel, info, custom_plans))
 			test |= kTestOnBitmap;
 		tests = lappend_int(tests, list_member_ptr(volatiles, info) ? kTestOnce : test);
 	}
 	return tests;
 }
 
-/* As vector_scan.h lists them. */
+/* As vector_scan.h lists them, but for the terms. */
 List *expressions_of(PlannerInfo *root, const SearchGoal &goal)
 {
 	List *const fixed = list_make5(goal.form.query, goal.form.distance, goal.ranged ? goal.range.bound : nullptr,
@@ -205,16 +239,18 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 					   List *custom_plans)
 {
 	const SearchGoal &goal = *static_cast<const SearchGoal *>(linitial(path->custom_private));
-	const Plan *bitmap_scan = bitmap_scan_of(custom_plans);
-	const BitmapHeapPath *bitmap = bitmap_scan != nullptr ? linitial_node(BitmapHeapPath, path->custom_paths) : nullptr;
+	const FilterPaths &filter = *static_cast<const FilterPaths *>(lthird(path->custom_private));
 	const List *volatiles = volatile_conditions(root, clauses);
+	List *const tested = list_difference_ptr(clauses, volatiles);
+	const PlanQuals quals = quals_of(filter, clauses);
 	CustomScan *scan = makeNode(CustomScan);
 	scan->scan.plan.targetlist = tlist;
-	scan->scan.plan.qual = extract_actual_clauses(clauses, false);
+	scan->scan.plan.qual = quals.quals;
 	scan->scan.scanrelid = rel->relid;
 	scan->flags = path->flags;
 	scan->methods = &vector_scan_methods;
-	scan->custom_exprs = lsecond_node(List, path->custom_private);
+	scan->custom_exprs =
+		list_insert_nth(list_copy(lsecond_node(List, path->custom_private)), kTermsExpression, quals.terms);
 	scan->custom_private = encode_plan({
 		.index = goal.form.index->indexoid,
 		.inverted = !is_hnsw(goal.form.index),
@@ -222,12 +258,14 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 		.by_cosine = goal.form.by_cosine,
 		.guarded = hides_rows(root),
 		.pages = std::max<double>(rel->pages, 1),
-		.estimates = estimates_of(root, goal, bitmap, list_difference_ptr(clauses, volatiles)),
+		.estimates = estimates_of(root, goal, filter, tested),
+		.matches_without_lists = filter.lists != NIL ? matches_of(root, goal, without_lists(filter.lists, tested)) : 0,
 		.spec = spec_of(root, rel, goal),
-		.tests = tests_of(goal, clauses, volatiles, bitmap_scan),
+		.tests = tests_of(goal, clauses, volatiles, custom_plans),
 	});
-	if (bitmap_scan != nullptr)
-		scan->custom_plans = list_make1(outerPlan(bitmap_scan)); /* only what makes the bitmap */
+	ListCell *cell;
+	foreach (cell, custom_plans) /* only what makes the bitmap */
+		scan->custom_plans = lappend(scan->custom_plans, outerPlan(bitmap_scan_at(cell)));
 	return &scan->scan.plan;
 }
 
@@ -235,7 +273,7 @@ const CustomPathMethods path_methods = {"Vector Search", plan_vector_scan, nullp
 
 } /* namespace */
 
-CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, BitmapHeapPath *bitmap)
+CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &filter)
 {
 	RelOptInfo *rel = goal.form.index->rel;
 	List *const expressions = expressions_of(root, goal);
@@ -249,8 +287,11 @@ CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, BitmapHe
 	custom->path.pathkeys = goal.ordered ? list_make1(linitial(root->query_pathkeys)) : NIL;
 	custom->flags = CUSTOMPATH_SUPPORT_PROJECTION;
 	custom->methods = &path_methods;
-	custom->custom_paths = bitmap != nullptr ? list_make1(bitmap) : NIL;
-	custom->custom_private = list_make2(const_cast<SearchGoal *>(&goal), expressions);
+	for (BitmapHeapPath *bitmap : {filter.bitmap, filter.list_bitmap})
+		if (bitmap != nullptr)
+			custom->custom_paths = lappend(custom->custom_paths, bitmap);
+	custom->custom_private =
+		list_make3(const_cast<SearchGoal *>(&goal), expressions, const_cast<FilterPaths *>(&filter));
 	return custom;
 }
 

@@ -3,12 +3,13 @@
  */
 #pragma once
 
+#include "search/plan/bitmap_path.h"
 #include "search/plan/search_goal.h"
 
 namespace vecext::search {
 
-/* A path without rows and costs. The goal must live as long as the path; `bitmap` may be null. */
-CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, BitmapHeapPath *bitmap);
+/* A path without rows and costs. The goal and the filter must live as long as the path. */
+CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &filter);
 
 bool is_ordered_graph_path(const Path *path);
 

@@ -100,17 +100,18 @@ void take_bitmap(TIDBitmap *bitmap, pg::FilterRows &result)
 	tbm_free(bitmap);
 }
 
-bool is_small_btree_scan(const PlanState *source)
+bool is_small_btree_scan(const PlanState *source, double rows)
 {
 	if (!IsA(source, BitmapIndexScanState))
 		return false;
 	const auto *node = reinterpret_cast<const BitmapIndexScanState *>(source);
 	return node->biss_RelationDesc->rd_rel->relam == BTREE_AM_OID && node->biss_NumArrayKeys == 0 &&
-		   source->plan->plan_rows < most_listed_rows();
+		   rows < most_listed_rows();
 }
 
-bool read_btree_rows(PlanState *source, Relation table, double budget, pg::FilterRows &result)
+bool read_btree_rows(const PlanBitmap &plan, double budget, pg::FilterRows &result)
 {
+	PlanState *source = plan.source;
 	auto *node = reinterpret_cast<BitmapIndexScanState *>(source);
 	if (source->chgParam != nullptr || (node->biss_NumRuntimeKeys > 0 && !node->biss_RuntimeKeysReady))
 		ExecReScan(source);
@@ -118,12 +119,12 @@ bool read_btree_rows(PlanState *source, Relation table, double budget, pg::Filte
 		InstrStartNode(source->instrument);
 	/* PostgreSQL 18 asserts that a scan has a table if, and only if, it is read row by row. */
 	IndexScanDesc scan = node->biss_ScanDesc;
-	scan->heapRelation = table;
+	scan->heapRelation = plan.table;
 	auto keys = pg::new_vector<pg::Row>();
 	keys.reserve(1024);
 	/* A generic plan expects 0.5 % of the rows in any range. A row's cost includes its use afterwards. */
 	constexpr double kFarMore = 8, kNanosecondsPerRow = 160;
-	const double too_many = std::max(kFarMore * source->plan->plan_rows, budget / kNanosecondsPerRow);
+	const double too_many = std::max(kFarMore * plan.expected_rows, budget / kNanosecondsPerRow);
 	const bool listed = list_rows(scan, keys, std::min<double>(too_many, most_listed_rows()));
 	const bool gives_up = !listed && keys.size() >= too_many;
 	double rows = keys.size();
@@ -154,15 +155,15 @@ TIDBitmap *run_bitmap_plan(PlanState *source)
 
 } /* namespace */
 
-bool read_plan_rows(PlanState *source, Relation table, double budget, pg::FilterRows &result)
+bool read_plan_rows(const PlanBitmap &plan, double budget, pg::FilterRows &result)
 {
 	/* As the executor runs its nodes: what a scan keeps for its next run must last. */
-	MemoryContext caller = MemoryContextSwitchTo(source->state->es_query_cxt);
+	MemoryContext caller = MemoryContextSwitchTo(plan.source->state->es_query_cxt);
 	bool is_complete = true;
-	if (is_small_btree_scan(source))
-		is_complete = read_btree_rows(source, table, budget, result);
+	if (is_small_btree_scan(plan.source, plan.expected_rows))
+		is_complete = read_btree_rows(plan, budget, result);
 	else
-		take_bitmap(run_bitmap_plan(source), result);
+		take_bitmap(run_bitmap_plan(plan.source), result);
 	MemoryContextSwitchTo(caller);
 	return is_complete;
 }

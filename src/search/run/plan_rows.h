@@ -6,12 +6,12 @@
  */
 #pragma once
 
-#include "pg/filter_rows.h"
+#include "search/run/search_state.h"
 
 namespace vecext::search {
 
 /* Fills an empty `result` as MultiExecProcNode() fills a bitmap, with the same figures for EXPLAIN.
- * False if a B-tree has far more rows than planned, and too many for `budget` nanoseconds. It can then run again. */
-bool read_plan_rows(PlanState *source, Relation table, double budget, pg::FilterRows &result);
+ * False if a B-tree has far more rows than expected, and too many for `budget` nanoseconds. It can then run again. */
+bool read_plan_rows(const PlanBitmap &plan, double budget, pg::FilterRows &result);
 
 } /* namespace vecext::search */

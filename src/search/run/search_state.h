@@ -61,6 +61,7 @@ struct SearchPlan {
 /* The rows that may pass, by other indexes. */
 struct PlanBitmap {
 	PlanState *source; /* null: there is none */
+	double expected_rows;
 	ScanState *scan;
 	Relation table;
 	MemoryContext context;

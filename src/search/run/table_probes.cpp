@@ -34,8 +34,7 @@ void list_members(PlanBitmap &bitmap, double budget)
 
 void fill_bitmap(PlanBitmap &bitmap, double budget)
 {
-	collect_members(bitmap,
-					[&](pg::FilterRows &rows) { return read_plan_rows(bitmap.source, bitmap.table, budget, rows); });
+	collect_members(bitmap, [&](pg::FilterRows &rows) { return read_plan_rows(bitmap, budget, rows); });
 }
 
 double TableProbes::make_bitmap()

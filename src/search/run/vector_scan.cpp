@@ -11,6 +11,7 @@
  * where nobody reads it.)
  */
 #include <algorithm>
+#include <cmath>
 
 #include "search/run/vector_scan.h"
 
@@ -29,6 +30,8 @@ extern "C" {
 #include "inverted/pages/options.h"
 #include "pg/arena.h"
 #include "search/run/explain_lines.h"
+#include "search/run/list_filter.h"
+#include "search/run/plan_numbers.h"
 #include "search/run/volatile_quals.h"
 
 namespace vecext::search {
@@ -47,6 +50,9 @@ struct VectorScanState {
 	TupleTableSlot *measured; /* the distance for the projection */
 	bool query_ready;
 	FilteredSearch search;
+	ListFilter lists;
+	PlanState *own_bitmap, *list_bitmap; /* the custom_plans; each may be null */
+	PlanBitmap spare_bitmap;             /* for the one that the search does not use */
 	VolatileQuals volatiles;
 	uint64 rejected_reported; /* of stats.rows_rejected, to the instrumentation */
 };
@@ -85,9 +91,10 @@ void init_quals(VectorScanState *scan)
 	const bool have_subplans = contain_subplans(reinterpret_cast<Node *>(quals));
 	List *const on_result = quals_with(scan, kTestOnResult);
 	const bool all_of_index = (have_subplans && on_result == NIL) || list_length(of_index) == list_length(quals);
-	search->plan.quals = ExecInitQual(quals, state);
-	search->plan.filter = all_of_index ? search->plan.quals : ExecInitQual(of_index, state);
-	search->plan.rest = have_subplans ? search->plan.quals : ExecInitQual(quals_with(scan, kTestOnBitmap), state);
+	scan->lists.begin(list_nth_node(List, plan_of(&scan->css)->custom_exprs, kTermsExpression), state);
+	search->plan.quals = scan->lists.prepare(quals);
+	search->plan.filter = all_of_index ? search->plan.quals : scan->lists.prepare(of_index);
+	search->plan.rest = have_subplans ? search->plan.quals : scan->lists.prepare(quals_with(scan, kTestOnBitmap));
 	search->plan.on_result = ExecInitQual(on_result, state);
 	scan->volatiles.quals = ExecInitQual(quals_with(scan, kTestOnce), state);
 }
@@ -151,6 +158,35 @@ SearchMethod *create_method(VectorScanState *state)
 	return create_postings_method(state->search);
 }
 
+PlanBitmap bitmap_of(VectorScanState *state, PlanState *source)
+{
+	PlanBitmap bitmap = {};
+	bitmap.last_count = -1;
+	if (source == nullptr)
+		return bitmap;
+	state->lists.supply_keys(source);
+	bitmap.source = source;
+	bitmap.expected_rows = source->plan->plan_rows;
+	bitmap.scan = &state->css.ss;
+	bitmap.table = state->css.ss.ss_currentRelation;
+	bitmap.context = AllocSetContextCreate(CurrentMemoryContext, "vector search bitmap", ALLOCSET_DEFAULT_SIZES);
+	return bitmap;
+}
+
+void begin_bitmaps(VectorScanState *state, EState *estate, int eflags)
+{
+	const int flags = eflags & ~(EXEC_FLAG_BACKWARD | EXEC_FLAG_MARK); /* a bitmap cannot be read backwards */
+	ListCell *cell;
+	foreach (cell, plan_of(&state->css)->custom_plans) {
+		PlanState *source = ExecInitNode(static_cast<Plan *>(lfirst(cell)), estate, flags);
+		const bool is_own = state->css.custom_ps == NIL && state->plan.estimates.members >= 0;
+		(is_own ? state->own_bitmap : state->list_bitmap) = source;
+		state->css.custom_ps = lappend(state->css.custom_ps, source);
+	}
+	state->search.bitmap = bitmap_of(state, state->own_bitmap);
+	state->spare_bitmap = bitmap_of(state, state->list_bitmap);
+}
+
 void begin_scan(CustomScanState *node, EState *estate, int eflags)
 {
 	VectorScanState *state = state_of(node);
@@ -164,14 +200,8 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	state->range_query = ExecInitExpr(static_cast<Expr *>(lfourth(plan->custom_exprs)), &node->ss.ps);
 	auto *overlap = static_cast<Expr *>(list_nth(plan->custom_exprs, 4));
 	state->overlap = equal(overlap, linitial(plan->custom_exprs)) ? state->query : ExecInitExpr(overlap, &node->ss.ps);
-	state->limit = ExecInitExprList(list_copy_tail(plan->custom_exprs, 5), &node->ss.ps);
-	if (plan->custom_plans != NIL) {
-		/* A bitmap cannot be read backwards. */
-		const int flags = eflags & ~(EXEC_FLAG_BACKWARD | EXEC_FLAG_MARK);
-		search->bitmap.source = ExecInitNode(static_cast<Plan *>(linitial(plan->custom_plans)), estate, flags);
-		node->custom_ps = list_make1(search->bitmap.source);
-	}
-	search->bitmap.last_count = -1;
+	state->limit = ExecInitExprList(list_copy_tail(plan->custom_exprs, kTermsExpression + 1), &node->ss.ps);
+	begin_bitmaps(state, estate, eflags);
 	if (eflags & EXEC_FLAG_EXPLAIN_ONLY)
 		return;
 	const LOCKMODE lock = exec_rt_fetch(plan->scan.scanrelid, estate)->rellockmode;
@@ -184,10 +214,6 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	search->table =
 		candidates::create<FilteredTable>(node->ss.ss_currentRelation, search->plan.index, estate, search->stats);
 	search->table->is_large = state->plan.pages > NBuffers;
-	search->bitmap.scan = &node->ss;
-	search->bitmap.table = search->table->relation;
-	search->bitmap.context =
-		AllocSetContextCreate(CurrentMemoryContext, "vector search bitmap", ALLOCSET_DEFAULT_SIZES);
 	search->query_context = AllocSetContextCreate(CurrentMemoryContext, "vector search", ALLOCSET_DEFAULT_SIZES);
 	search->method = create_method(state);
 }
@@ -234,6 +260,30 @@ void take_range(VectorScanState *state)
 		search->query.estimates.reach = search->query.estimates.nodes;
 }
 
+/* Estimates by the lengths of the lists, and takes the cheaper bitmap. */
+void take_lists(VectorScanState *state)
+{
+	constexpr double kEntriesPerMember = 5; /* that cost as much to read */
+	const ListFilter &lists = state->lists;
+	FilterEstimates &estimates = state->search.query.estimates;
+	estimates.matches = std::max(state->plan.matches_without_lists * lists.share(), 1.0);
+	const PlanState *chosen = nullptr;
+	double least_cost = HUGE_VAL;
+	for (PlanState *source : {state->own_bitmap, lists.is_bypassed() ? nullptr : state->list_bitmap}) {
+		if (source == nullptr)
+			continue;
+		const BitmapSize size = lists.size_of(source, estimates.rows);
+		if (const double cost = size.entries + kEntriesPerMember * size.members; cost < least_cost) {
+			least_cost = cost;
+			chosen = source;
+			estimates.members = std::max(estimates.rows * size.members, 1.0);
+		}
+	}
+	if (state->search.bitmap.source != chosen)
+		std::swap(state->search.bitmap, state->spare_bitmap);
+	state->search.bitmap.expected_rows = estimates.members;
+}
+
 /* Detoasted, in the context of the query. */
 NullableDatum evaluate_vector(VectorScanState *state, ExprState *expression)
 {
@@ -260,6 +310,8 @@ void take_query(VectorScanState *state)
 	search->query.estimates = state->plan.estimates;
 	search->query.spec = state->plan.spec;
 	take_limit(state);
+	if (!state->lists.is_empty())
+		take_lists(state);
 	if (state->bound != nullptr)
 		take_range(state);
 	state->query_ready = true;
@@ -337,25 +389,31 @@ TupleTableSlot *exec_scan(CustomScanState *node)
 void end_scan(CustomScanState *node)
 {
 	FilteredSearch *search = &state_of(node)->search;
-	if (search->bitmap.source != nullptr)
-		ExecEndNode(search->bitmap.source);
+	ListCell *cell;
+	foreach (cell, node->custom_ps)
+		ExecEndNode(static_cast<PlanState *>(lfirst(cell)));
 	if (search->method == nullptr)
 		return;
 	end_search(*search);
 	index_close(search->plan.index, NoLock);
 }
 
+/* Its plan starts anew when it is next run. To rescan it now would fetch lists that may not be needed. */
+void forget_changed_bitmap(PlanBitmap &bitmap, Bitmapset *changed_parameters)
+{
+	if (bitmap.source == nullptr || !bms_overlap(bitmap.source->plan->allParam, changed_parameters))
+		return;
+	UpdateChangedParamSet(bitmap.source, changed_parameters);
+	bitmap.members = nullptr;
+	MemoryContextReset(bitmap.context);
+}
+
 void rescan(CustomScanState *node)
 {
 	VectorScanState *state = state_of(node);
-	PlanState *source = state->search.bitmap.source;
-	if (source != nullptr && node->ss.ps.chgParam != nullptr)
-		UpdateChangedParamSet(source, node->ss.ps.chgParam);
-	if (source != nullptr && source->chgParam != nullptr) {
-		ExecReScan(source);
-		state->search.bitmap.members = nullptr;
-		MemoryContextReset(state->search.bitmap.context);
-	}
+	state->lists.rescan();
+	forget_changed_bitmap(state->search.bitmap, node->ss.ps.chgParam);
+	forget_changed_bitmap(state->spare_bitmap, node->ss.ps.chgParam);
 	state->search.table->unpin();
 	ExecScanReScan(&node->ss);
 	state->query_ready = false;
@@ -413,19 +471,6 @@ Node *create_state(CustomScan *)
 	return reinterpret_cast<Node *>(state);
 }
 
-/* A constant keeps all bits on the way to a parallel worker, and costs nothing to
- * read when a plan is run. */
-Node *make_number(double number)
-{
-	return reinterpret_cast<Node *>(
-		makeConst(FLOAT8OID, -1, InvalidOid, sizeof(float8), Float8GetDatum(number), false, FLOAT8PASSBYVAL));
-}
-
-double number_at(const List *list, int i)
-{
-	return DatumGetFloat8(static_cast<const Const *>(list_nth(list, i))->constvalue);
-}
-
 } /* namespace */
 
 const CustomScanMethods vector_scan_methods = {"Vector Search", create_state};
@@ -450,9 +495,9 @@ List *encode_plan(const VectorScanPlan &plan)
 	const FilterEstimates &estimates = plan.estimates;
 	const SearchSpec &spec = plan.spec;
 	List *numbers = NIL;
-	for (const double number :
-		 {estimates.limit, estimates.ahead, estimates.read, estimates.rows, estimates.nodes, estimates.reach,
-		  estimates.matches, estimates.members, estimates.operators, spec.scale, spec.offset, plan.pages})
+	for (const double number : {estimates.limit, estimates.ahead, estimates.read, estimates.rows, estimates.nodes,
+								estimates.reach, estimates.matches, estimates.members, estimates.operators, spec.scale,
+								spec.offset, plan.pages, plan.matches_without_lists})
 		numbers = lappend(numbers, make_number(number));
 	List *flags =
 		list_make5_int(spec.ordered, spec.nulls_first, spec.nan_first, spec.ranged, static_cast<int>(spec.unindexed));
@@ -475,6 +520,7 @@ VectorScanPlan decode_plan(const List *custom_private)
 	plan.inverted = list_nth_int(flags, 10) != 0;
 	plan.by_cosine = list_nth_int(flags, 12) != 0;
 	plan.pages = number_at(numbers, 11);
+	plan.matches_without_lists = number_at(numbers, 12);
 	plan.estimates = {
 		.limit = number_at(numbers, 0),
 		.ahead = number_at(numbers, 1),

@@ -6,11 +6,12 @@
  * The plan node:
  *   plan.qual       the quals; the node evaluates them itself, before it knows
  *                   whether a row is among the nearest
- *   custom_plans    empty, or a plan that makes a bitmap of rows that may pass
+ *   custom_plans    plans that make a bitmap of rows that may pass: PostgreSQL's own if the
+ *                   estimates have members, and then perhaps one by lists of keys
  *   custom_exprs    the query; the distance (for EXPLAIN); the bound of the range, or
  *                   null; the query of the range if it may be another, or null; the
- *                   operand of &&, or null; LIMIT and OFFSET where they are known
- *                   only when the plan is run
+ *                   operand of &&, or null; the terms of the quals (list_filter.h);
+ *                   LIMIT and OFFSET where they are known only when the plan is run
  *   custom_private  see VectorScanPlan
  */
 #pragma once
@@ -30,6 +31,9 @@ namespace vecext::search {
  * once, outside of the search (volatile_quals.h); or on the rows that the index finds in the end. */
 constexpr int kTestOnTable = 1, kTestOnIndex = 2, kTestOnBitmap = 4, kTestOnce = 8, kTestOnResult = 16;
 
+/* The position of the terms in custom_exprs. */
+constexpr int kTermsExpression = 5;
+
 struct VectorScanPlan {
 	Oid index;
 	bool inverted;  /* else it is an hnsw index */
@@ -38,6 +42,7 @@ struct VectorScanPlan {
 	bool guarded;   /* rows are hidden from the query: nothing may tell where they lie */
 	double pages;   /* of the table */
 	FilterEstimates estimates;
+	double matches_without_lists; /* if some quals have lists: the rows that pass the others */
 	SearchSpec spec;
 	List *tests; /* kTest bits for each of plan.qual */
 };

@@ -23,7 +23,7 @@ from typing import Any
 import psycopg
 from choices import Choices, reduced
 from judge import Leeway, Row, Verdict, judge_all, judge_nearest, worst
-from statements import Promise, Statement, random_statement
+from statements import Promise, Statement, random_policy, random_statement
 from tables import GRAPHS, HOLE, Tables, random_settings, random_tables
 
 STATEMENTS_PER_TABLE = 50
@@ -103,20 +103,21 @@ def try_case(database: Database, choices: Choices) -> Outcome:
     if query.promise is Promise.ORDERED and "LIMIT" not in query.sql:
         settings += choices.pick("plain scans", [[], ["vecext.enable_filtered_scan = off"]], plain=0.5)
     setup = [f"SET LOCAL {setting}" for setting in settings]
-    steps = [*setup, *statement.steps]
+    policy = random_policy(choices)
+    steps = [*setup, *policy, *statement.steps]
     # A search marks the dead rows that it meets, so the next one takes another course.
     runs = 3 if query.promise is Promise.NEAREST and HOLE in query.sql else 1
     script = [*SESSION, *tables.script(indexed=True), *["DEALLOCATE ALL", "BEGIN", *steps, "ROLLBACK"] * runs]
     walked = ""
     leeway = Leeway(tables.tolerance, tables.thin, "hnsw.iterative_scan = relaxed_order" in settings)
     try:
-        right, _ = database.rows("plain", [query.sql])
+        right, _ = database.rows("plain", [*policy, query.sql])
         got, searched = database.rows("indexed", steps)
         if query.promise is Promise.NEAREST:
-            every, _ = database.rows("plain", [query.unlimited])
+            every, _ = database.rows("plain", [*policy, query.unlimited])
             answers = [got, *(database.rows("indexed", steps)[0] for _ in range(runs - 1))]
             verdict = worst(judge_nearest(statement, answer, right, every, leeway) for answer in answers)
-            if searched and tables.graph and database.walks(tables.graph, setup, query.sql):
+            if searched and tables.graph and not policy and database.walks(tables.graph, setup, query.sql):
                 walked = tables.graph
         else:
             verdict = judge_all(statement, got, right, leeway)

@@ -32,6 +32,17 @@ class Statement:
     steps: list[str]  # the last one gives the rows
 
 
+# Their keys are known only at run time.
+KEY_LISTS = [
+    "grp IN (SELECT grp FROM groups WHERE region = 1)",
+    "id IN (SELECT nullif(grp, 4)::int8 * 7 FROM groups)",
+    "id < 9 OR grp IN (SELECT grp FROM groups WHERE grp = 5)",
+    "grp = 3 OR EXISTS (SELECT FROM groups g WHERE g.grp * 3 = id)",
+    "(SELECT false) OR (grp < 20 AND id IN (SELECT generate_series(1, 3000, 2)))",
+    "(SELECT true) OR id IN (SELECT grp FROM groups)",
+    "grp = ANY (ARRAY(SELECT nullif(grp / 2, 1) FROM groups))",
+    "tag = ANY (ARRAY(SELECT md5(grp::text)::varchar FROM groups))",
+]
 FILTERS = [
     "true",
     "grp = 3",
@@ -46,6 +57,7 @@ FILTERS = [
     "grp IS NULL",
     "grp NOT IN (SELECT grp FROM groups WHERE region = 1)",
     "id % 7 + random() < 1",
+    *KEY_LISTS,
 ]
 
 ROWS = "SELECT id, grp, {d} AS d FROM items WHERE ({filter})"
@@ -166,7 +178,7 @@ NEGATING = [
 ]
 WRITES = [
     "DELETE FROM items o USING (@) s WHERE s.id = o.id RETURNING o.id, o.grp, 0::float8",
-    "UPDATE items o SET tag = '' FROM (@) s WHERE s.id = o.id AND o.id % 9 = 0 RETURNING o.id, o.grp, 0::float8",
+    "UPDATE items o SET body = '' FROM (@) s WHERE s.id = o.id AND o.id % 9 = 0 RETURNING o.id, o.grp, 0::float8",
 ]
 DIRECT_WRITES = [
     "DELETE FROM items WHERE {within} RETURNING id, grp, {d}",
@@ -275,6 +287,19 @@ def steps_of(choices: Choices, tables: Tables, template: str, arguments: list[st
     ]
     reading = [] if "RETURNING" in sql else [cursor, *loops]
     return choices.pick("way", [[sql], generic, generic, *reading], plain=0.3)
+
+
+def random_policy(choices: Choices) -> list[str]:
+    """Steps that hide rows from the rest of a transaction, or none."""
+    if not (policy := choices.pick("policy", ["", *KEY_LISTS], plain=0.8)):
+        return []
+    return [
+        "ALTER TABLE items ENABLE ROW LEVEL SECURITY",
+        f"CREATE POLICY listed ON items USING ({policy})",
+        "GRANT ALL ON items TO pg_read_all_data",
+        "DO $$ BEGIN EXECUTE format('GRANT CREATE ON SCHEMA %I TO pg_read_all_data', current_schema); END $$",
+        "SET LOCAL ROLE pg_read_all_data",
+    ]
 
 
 def random_statement(choices: Choices, tables: Tables, value_of: Callable[[str], object]) -> Statement:

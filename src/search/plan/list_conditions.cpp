@@ -1,0 +1,250 @@
+/*
+ * list_conditions.cpp: see list_conditions.h.
+ */
+#include <algorithm>
+
+#include "search/plan/list_conditions.h"
+
+extern "C" {
+#include "nodes/makefuncs.h"
+#include "optimizer/clauses.h"
+#include "optimizer/optimizer.h"
+#include "optimizer/restrictinfo.h"
+#include "utils/array.h"
+#include "utils/lsyscache.h"
+#include "utils/selfuncs.h"
+}
+
+#include "candidates/source.h"
+#include "search/plan/volatile_conditions.h"
+#include "search/run/key_list.h"
+#include "search/run/list_filter.h"
+
+namespace vecext::search {
+
+namespace {
+
+/* ---- what is a list ---- */
+
+/* `name` and `text` have different hashes under a nondeterministic collation. */
+bool can_hash(Oid op, Oid collation, Node *operand)
+{
+	RegProcedure of_operand, of_key;
+	return contain_var_clause(operand) && !contain_subplans(operand) && !type_is_rowtype(exprType(operand)) &&
+		   op_hashjoinable(op, exprType(operand)) && op_strict(op) && get_op_hash_functions(op, &of_operand, &of_key) &&
+		   (of_operand == of_key || !OidIsValid(collation) || get_collation_isdeterministic(collation));
+}
+
+/* The planner knows the length of a constant and of ARRAY[...]. */
+bool has_open_array(const ScalarArrayOpExpr *term)
+{
+	auto *array = reinterpret_cast<Node *>(without_relabeling(lsecond(term->args)));
+	return term->useOr && !IsA(array, Const) && !IsA(array, ArrayExpr) && !contain_var_clause(array) &&
+		   !contain_subplans(array) &&
+		   can_hash(term->opno, term->inputcollid, static_cast<Node *>(linitial(term->args)));
+}
+
+/* EXISTS has two alternatives: a lookup for each row, and then the hashed list. */
+SubPlan *hashed_subplan(Node *term)
+{
+	if (IsA(term, AlternativeSubPlan))
+		term = static_cast<Node *>(llast(castNode(AlternativeSubPlan, term)->subplans));
+	return IsA(term, SubPlan) && castNode(SubPlan, term)->useHashTable ? castNode(SubPlan, term) : nullptr;
+}
+
+bool is_list_term(Node *term)
+{
+	if (IsA(term, ScalarArrayOpExpr))
+		return has_open_array(castNode(ScalarArrayOpExpr, term));
+	const SubPlan *subplan = hashed_subplan(term);
+	if (subplan == nullptr || list_length(subplan->paramIds) != 1 || !IsA(subplan->testexpr, OpExpr))
+		return false;
+	const auto *test = castNode(OpExpr, subplan->testexpr);
+	Expr *key = without_relabeling(get_rightop(test));
+	return IsA(key, Param) && castNode(Param, key)->paramkind == PARAM_EXEC &&
+		   castNode(Param, key)->paramid == linitial_int(subplan->paramIds) &&
+		   OidIsValid(get_array_type(exprType(get_rightop(test)))) &&
+		   can_hash(test->opno, test->inputcollid, get_leftop(test));
+}
+
+bool has_list_term(void *condition)
+{
+	check_stack_depth();
+	ListCell *cell;
+	foreach (cell, branches_of(condition))
+		if (has_list_term(lfirst(cell)))
+			return true;
+	return is_list_term(static_cast<Node *>(condition));
+}
+
+/* ---- the rewritten condition ---- */
+
+/* PostgreSQL drops the plan of an alternative that no AlternativeSubPlan has chosen. Another partition's scan may
+ * choose the other one. */
+Expr *only_alternative(SubPlan *subplan)
+{
+	AlternativeSubPlan *choice = makeNode(AlternativeSubPlan);
+	choice->subplans = list_make1(subplan);
+	return &choice->xpr;
+}
+
+ScalarArrayOpExpr *as_array_term(Node *term)
+{
+	if (IsA(term, ScalarArrayOpExpr))
+		return castNode(ScalarArrayOpExpr, term);
+	auto *keys = static_cast<SubPlan *>(copyObjectImpl(hashed_subplan(term)));
+	const auto *test = castNode(OpExpr, keys->testexpr);
+	keys->subLinkType = ARRAY_SUBLINK;
+	keys->testexpr = nullptr;
+	keys->paramIds = NIL;
+	keys->useHashTable = false;
+	keys->firstColType = exprType(get_rightop(test));
+	keys->startup_cost = keys->per_call_cost = 0; /* they are fetched with or without a bitmap */
+	ScalarArrayOpExpr *any = makeNode(ScalarArrayOpExpr);
+	any->opno = test->opno;
+	any->opfuncid = get_opcode(test->opno);
+	any->useOr = true;
+	any->inputcollid = test->inputcollid;
+	any->args = list_make2(get_leftop(test), IsA(term, SubPlan) ? &keys->xpr : only_alternative(keys));
+	any->location = -1;
+	return any;
+}
+
+/* Null unless a row can be looked up by a few descents of an index. */
+Expr *cheap_lookup(const PlannerInfo *root, Node *term)
+{
+	constexpr double kMostPages = 6;
+	if (!IsA(term, AlternativeSubPlan))
+		return nullptr;
+	SubPlan *lookup = linitial_node(SubPlan, castNode(AlternativeSubPlan, term)->subplans);
+	const Cost of_list = planner_subplan_get_plan(root, hashed_subplan(term))->total_cost;
+	const Cost cost = planner_subplan_get_plan(root, lookup)->total_cost;
+	return cost < std::min(of_list, kMostPages * random_page_cost) ? only_alternative(lookup) : nullptr;
+}
+
+/* A stable function gives its keys to the planner already, and their statistics are better than the average. */
+TermPlan plan_list_term(PlannerInfo *root, int relid, const ScalarArrayOpExpr *any, Expr *lookup)
+{
+	auto *operand = static_cast<Node *>(linitial(any->args));
+	Node *array = estimate_expression_value(root, static_cast<Node *>(lsecond(any->args)));
+	ScalarArrayOpExpr known = *any;
+	known.args = list_make2(operand, array);
+	const double share = scalararraysel(root, &known, false, relid, JOIN_INNER, nullptr);
+	if (IsA(array, Const) && share > 0) {
+		const ArrayType *keys = DatumGetArrayTypeP(castNode(Const, array)->constvalue);
+		return {TermPlan::Kind::kList, share, share / ArrayGetNItems(ARR_NDIM(keys), ARR_DIMS(keys)), lookup};
+	}
+	VariableStatData column;
+	examine_variable(root, operand, relid, &column);
+	const double key_share = var_eq_non_const(&column, any->opno, any->inputcollid, array, true, false);
+	ReleaseVariableStats(column);
+	return {TermPlan::Kind::kList, share, key_share, lookup};
+}
+
+TermPlan plan_other_term(PlannerInfo *root, int relid, Node *term)
+{
+	if (!contain_var_clause(term))
+		return {TermPlan::Kind::kFixed, 0, 0, nullptr};
+	return {TermPlan::Kind::kOnRow, clause_selectivity(root, term, relid, JOIN_INNER, nullptr), 0, nullptr};
+}
+
+/* Adds the encoded terms to *terms. */
+Expr *with_array_terms(PlannerInfo *root, int relid, Node *condition, List **terms)
+{
+	check_stack_depth();
+	List *branches = NIL;
+	ListCell *cell;
+	foreach (cell, branches_of(condition))
+		branches = lappend(branches, with_array_terms(root, relid, static_cast<Node *>(lfirst(cell)), terms));
+	if (branches != NIL)
+		return makeBoolExpr(castNode(BoolExpr, condition)->boolop, branches, -1);
+	if (!is_list_term(condition)) {
+		*terms = lappend(*terms, encode_term(plan_other_term(root, relid, condition)));
+		return reinterpret_cast<Expr *>(condition);
+	}
+	ScalarArrayOpExpr *any = as_array_term(condition);
+	*terms = lappend(*terms, encode_term(plan_list_term(root, relid, any, cheap_lookup(root, condition))));
+	return &any->xpr;
+}
+
+/* ---- for indexes ---- */
+
+Expr *without_fixed_terms(Expr *clause)
+{
+	if (!is_orclause(clause))
+		return clause;
+	List *kept = NIL;
+	ListCell *cell;
+	foreach (cell, branches_of(clause))
+		if (branches_of(lfirst(cell)) != NIL || contain_var_clause(static_cast<Node *>(lfirst(cell))))
+			kept = lappend(kept, lfirst(cell));
+	return list_length(kept) == 1 ? static_cast<Expr *>(linitial(kept)) : make_orclause(kept);
+}
+
+/* PostgreSQL takes every subplan to be leaky, but one that gets no column has nothing to leak. */
+Node *without_fixed_subplans(Node *node, void *context)
+{
+	if (node != nullptr && (IsA(node, SubPlan) || IsA(node, AlternativeSubPlan)) && !contain_var_clause(node))
+		return reinterpret_cast<Node *>(makeNullConst(exprType(node), -1, InvalidOid));
+	return pg::change_expression(node, without_fixed_subplans, context);
+}
+
+bool may_come_first(const RelOptInfo *rel, const RestrictInfo *given, Expr *clause)
+{
+	return given->security_level <= rel->baserestrict_min_security ||
+		   !contain_leaked_vars(without_fixed_subplans(reinterpret_cast<Node *>(clause), nullptr));
+}
+
+} /* namespace */
+
+List *list_conditions(PlannerInfo *root, const RelOptInfo *rel)
+{
+	List *conditions = NIL;
+	ListCell *cell;
+	foreach (cell, rel->baserestrictinfo) {
+		RestrictInfo *given = lfirst_node(RestrictInfo, cell);
+		if (!has_list_term(given->clause) || list_member_ptr(volatile_conditions(root, rel->baserestrictinfo), given))
+			continue;
+		List *terms = NIL;
+		Expr *clause =
+			with_array_terms(root, static_cast<int>(rel->relid), reinterpret_cast<Node *>(given->clause), &terms);
+		conditions = lappend(conditions, candidates::create<ListCondition>(ListCondition{given, clause, terms}));
+	}
+	return conditions;
+}
+
+const ListCondition *find_list_condition(const List *conditions, const RestrictInfo *given)
+{
+	ListCell *cell;
+	foreach (cell, conditions)
+		if (const auto *condition = static_cast<const ListCondition *>(lfirst(cell)); condition->given == given)
+			return condition;
+	return nullptr;
+}
+
+List *without_lists(const List *conditions, const List *given)
+{
+	List *others = NIL;
+	ListCell *cell;
+	foreach (cell, given)
+		if (find_list_condition(conditions, lfirst_node(RestrictInfo, cell)) == nullptr)
+			others = lappend(others, lfirst(cell));
+	return others;
+}
+
+List *index_conditions(PlannerInfo *root, const RelOptInfo *rel, const List *conditions)
+{
+	List *added = NIL;
+	ListCell *cell, *part;
+	foreach (cell, conditions) {
+		const auto *condition = static_cast<const ListCondition *>(lfirst(cell));
+		Expr *clause = without_fixed_terms(condition->clause);
+		if (equal(clause, condition->given->clause) || !may_come_first(rel, condition->given, clause))
+			continue;
+		foreach (part, make_ands_implicit(clause))
+			added = lappend(added, make_simple_restrictinfo(root, static_cast<Expr *>(lfirst(part))));
+	}
+	return added;
+}
+
+} /* namespace vecext::search */

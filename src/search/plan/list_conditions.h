@@ -1,0 +1,32 @@
+/*
+ * list_conditions.h: finds the conditions whose lists of keys are known only at run time (run/list_filter.h).
+ *
+ * PostgreSQL makes no join of IN or EXISTS in a policy or below OR. It hashes the subquery, gives it to no index, and
+ * expects half of the rows to pass. In `= ANY (array)` it expects ten keys, and compares each row with all of them.
+ * For Vector Search, all of these become `= ANY (list)`. Other plans keep the conditions as they are.
+ */
+#pragma once
+
+#include "pg/compat.h"
+
+namespace vecext::search {
+
+struct ListCondition {
+	RestrictInfo *given;
+	Expr *clause; /* true for the same rows */
+	List *terms;  /* encoded */
+};
+
+/* ListConditions for the relation's own conditions, other than volatile ones. */
+List *list_conditions(PlannerInfo *root, const RelOptInfo *rel);
+
+/* Null if `given` has no list. */
+const ListCondition *find_list_condition(const List *conditions, const RestrictInfo *given);
+
+/* The RestrictInfos of `given` that have no list. */
+List *without_lists(const List *conditions, const List *given);
+
+/* Further RestrictInfos that an index may answer before all policies. They hold unless ListFilter::is_bypassed(). */
+List *index_conditions(PlannerInfo *root, const RelOptInfo *rel, const List *conditions);
+
+} /* namespace vecext::search */

@@ -1,0 +1,271 @@
+/*
+ * list_filter.cpp: see list_filter.h.
+ *
+ * PostgreSQL has no way to add a step to an expression. So the nodes are ExprStates with functions of their own.
+ */
+#include <algorithm>
+#include <optional>
+#include <span>
+
+#include "search/run/list_filter.h"
+
+#include "candidates/source.h"
+#include "search/run/key_list.h"
+#include "search/run/plan_numbers.h"
+
+namespace vecext::search {
+
+struct FilterNode {
+	Expr *condition;
+	List *branches; /* of FilterNodes; empty for a term */
+	bool is_or;
+	TermPlan term;
+	ExprState *test;           /* of a term without a list */
+	std::optional<bool> fixed; /* the result of a fixed term, until a rescan */
+	KeyList *keys;
+};
+
+namespace {
+
+TermPlan decode_term(const List *term)
+{
+	return {static_cast<TermPlan::Kind>(number_at(term, 0)), number_at(term, 1), number_at(term, 2),
+			static_cast<Expr *>(lfourth(term))};
+}
+
+FilterNode &filter_node_at(const ListCell *cell)
+{
+	return *static_cast<FilterNode *>(lfirst(cell));
+}
+
+FilterNode *node_for(const List *nodes, const void *condition)
+{
+	ListCell *cell;
+	foreach (cell, nodes)
+		if (filter_node_at(cell).condition == condition)
+			return &filter_node_at(cell);
+	return nullptr;
+}
+
+bool passes_term(FilterNode &node, ExprContext *context)
+{
+	if (node.term.kind != TermPlan::Kind::kFixed)
+		return node.keys != nullptr ? node.keys->matches(context) : ExecQual(node.test, context);
+	if (!node.fixed)
+		node.fixed = ExecQual(node.test, context);
+	return *node.fixed;
+}
+
+bool passes_node(FilterNode &node, ExprContext *context)
+{
+	if (node.branches == NIL)
+		return passes_term(node, context);
+	check_stack_depth();
+	ListCell *cell;
+	foreach (cell, node.branches)
+		if (passes_node(filter_node_at(cell), context) == node.is_or)
+			return node.is_or;
+	return !node.is_or;
+}
+
+/* It stops where a test would, because a fixed term may guard a list that would fail. */
+double share_of_node(FilterNode &node, ExprContext *context)
+{
+	if (node.keys != nullptr)
+		return std::min(node.keys->count() * node.term.key_share, 1.0);
+	if (node.branches == NIL)
+		return node.term.kind == TermPlan::Kind::kFixed ? passes_term(node, context) : node.term.share;
+	check_stack_depth();
+	double undecided = 1;
+	ListCell *cell;
+	foreach (cell, node.branches) {
+		const double share = undecided > 0 ? share_of_node(filter_node_at(cell), context) : 0;
+		undecided *= node.is_or ? 1 - share : share;
+	}
+	return node.is_or ? 1 - undecided : undecided;
+}
+
+Datum evaluate_node(ExprState *state, ExprContext *context, bool *is_null)
+{
+	*is_null = false;
+	return BoolGetDatum(passes_node(*static_cast<FilterNode *>(state->evalfunc_private), context));
+}
+
+Datum evaluate_keys(ExprState *state, ExprContext *, bool *is_null)
+{
+	*is_null = false;
+	return static_cast<FilterNode *>(state->evalfunc_private)->keys->array();
+}
+
+ExprState *as_expression(ExprStateEvalFunc evaluate, FilterNode *node)
+{
+	ExprState *state = makeNode(ExprState);
+	state->evalfunc = evaluate;
+	state->evalfunc_private = node;
+	return state;
+}
+
+std::span<PlanState *> parts_of_bitmap(PlanState *bitmap)
+{
+	if (IsA(bitmap, BitmapAndState))
+		return std::span(castNode(BitmapAndState, bitmap)->bitmapplans, castNode(BitmapAndState, bitmap)->nplans);
+	return std::span(castNode(BitmapOrState, bitmap)->bitmapplans, castNode(BitmapOrState, bitmap)->nplans);
+}
+
+} /* namespace */
+
+List *encode_term(const TermPlan &term)
+{
+	return list_make4(make_number(static_cast<double>(term.kind)), make_number(term.share), make_number(term.key_share),
+					  term.lookup);
+}
+
+List *branches_of(const void *condition)
+{
+	return is_andclause(condition) || is_orclause(condition) ? static_cast<const BoolExpr *>(condition)->args : NIL;
+}
+
+void ListFilter::begin(const List *terms, PlanState *scan)
+{
+	scan_ = scan;
+	ListCell *qual, *own;
+	forboth(qual, scan->plan->qual, own, terms)
+	{
+		if (int next = 0; lfirst(own) != NIL)
+			quals_ = lappend(quals_, compile(static_cast<Expr *>(lfirst(qual)), lfirst_node(List, own), &next));
+	}
+}
+
+FilterNode *ListFilter::compile(Expr *condition, const List *terms, int *next)
+{
+	check_stack_depth();
+	auto *node = candidates::create<FilterNode>();
+	node->condition = condition;
+	node->is_or = is_orclause(condition);
+	ListCell *cell;
+	foreach (cell, branches_of(condition))
+		node->branches = lappend(node->branches, compile(static_cast<Expr *>(lfirst(cell)), terms, next));
+	if (node->branches != NIL)
+		return node;
+	node->term = decode_term(list_nth_node(List, terms, (*next)++));
+	if (node->term.kind == TermPlan::Kind::kList)
+		node->keys = candidates::create<KeyList>(castNode(ScalarArrayOpExpr, condition), node->term.lookup, scan_);
+	else
+		node->test = ExecInitQual(list_make1(condition), scan_);
+	terms_ = lappend(terms_, node);
+	return node;
+}
+
+ExprState *ListFilter::prepare(List *quals) const
+{
+	if (is_empty() || quals == NIL)
+		return ExecInitQual(quals, scan_);
+	auto *all = candidates::create<FilterNode>();
+	ListCell *cell;
+	foreach (cell, quals) {
+		FilterNode *node = node_for(quals_, lfirst(cell));
+		if (node == nullptr) {
+			node = candidates::create<FilterNode>();
+			node->test = ExecInitQual(list_make1(lfirst(cell)), scan_);
+		}
+		all->branches = lappend(all->branches, node);
+	}
+	ExprState *state = as_expression(evaluate_node, all);
+	state->flags = EEO_FLAG_IS_QUAL;
+	return state;
+}
+
+FilterNode *ListFilter::term_with(Expr *list) const
+{
+	ListCell *cell;
+	foreach (cell, terms_)
+		if (FilterNode &term = filter_node_at(cell); term.keys != nullptr && term.keys->comes_from(list))
+			return &term;
+	return nullptr;
+}
+
+/* Other operators may take the same array as a whole, with its NULLs and duplicates. */
+void ListFilter::supply_keys(PlanState *bitmap) const
+{
+	if (!IsA(bitmap, BitmapIndexScanState)) {
+		check_stack_depth();
+		for (PlanState *part : parts_of_bitmap(bitmap))
+			supply_keys(part);
+		return;
+	}
+	const auto supply = [this](ExprState *&list) {
+		if (FilterNode *term = term_with(list->expr))
+			list = as_expression(evaluate_keys, term);
+	};
+	const auto *scan = castNode(BitmapIndexScanState, bitmap);
+	for (IndexRuntimeKeyInfo &key : std::span(scan->biss_RuntimeKeys, scan->biss_NumRuntimeKeys))
+		if (key.scan_key->sk_flags & SK_SEARCHARRAY)
+			supply(key.key_expr);
+	for (IndexArrayKeyInfo &key : std::span(scan->biss_ArrayKeys, scan->biss_NumArrayKeys))
+		supply(key.array_expr);
+	/* EXPLAIN would count a parallel worker's subplan once for each node that has it. */
+	ListCell *cell;
+	foreach (cell, bitmap->subPlan)
+		if (term_with(&lfirst_node(SubPlanState, cell)->subplan->xpr) != nullptr)
+			bitmap->subPlan = foreach_delete_current(bitmap->subPlan, cell);
+}
+
+void ListFilter::rescan() const
+{
+	ListCell *cell;
+	foreach (cell, terms_) {
+		FilterNode &term = filter_node_at(cell);
+		term.fixed.reset();
+		if (term.keys != nullptr)
+			term.keys->forget_if_changed(scan_->chgParam);
+	}
+}
+
+double ListFilter::share() const
+{
+	FilterNode all = {};
+	all.branches = quals_;
+	return share_of_node(all, scan_->ps_ExprContext);
+}
+
+BitmapSize ListFilter::size_of(PlanState *bitmap, double rows) const
+{
+	if (IsA(bitmap, BitmapIndexScanState)) {
+		double share = bitmap->plan->plan_rows / rows;
+		ListCell *cell;
+		foreach (cell, castNode(BitmapIndexScan, bitmap->plan)->indexqualorig)
+			share *= correction_of(static_cast<Node *>(lfirst(cell)), rows);
+		return {std::min(share, 1.0), std::min(share, 1.0)};
+	}
+	check_stack_depth();
+	const bool is_or = IsA(bitmap, BitmapOrState);
+	BitmapSize all = {is_or ? 0.0 : 1.0, 0};
+	for (PlanState *part : parts_of_bitmap(bitmap)) {
+		const BitmapSize size = size_of(part, rows);
+		all.members = is_or ? std::min(all.members + size.members, 1.0) : all.members * size.members;
+		all.entries += size.entries;
+	}
+	return all;
+}
+
+/* The factor by which an index condition keeps more rows than planned. */
+double ListFilter::correction_of(Node *condition, double rows) const
+{
+	if (!IsA(condition, ScalarArrayOpExpr))
+		return 1;
+	FilterNode *node = term_with(static_cast<Expr *>(lsecond(castNode(ScalarArrayOpExpr, condition)->args)));
+	return node != nullptr ? share_of_node(*node, scan_->ps_ExprContext) / std::max(node->term.share, 1 / rows) : 1;
+}
+
+bool ListFilter::is_bypassed() const
+{
+	ListCell *qual, *branch;
+	foreach (qual, quals_)
+		foreach (branch, filter_node_at(qual).branches)
+			if (FilterNode &node = filter_node_at(branch);
+				node.term.kind == TermPlan::Kind::kFixed && passes_term(node, scan_->ps_ExprContext))
+				return true;
+	return false;
+}
+
+} /* namespace vecext::search */

@@ -1,0 +1,71 @@
+/*
+ * list_filter.h: the quals of a Vector Search that have lists of keys (key_list.h).
+ *
+ * Such a qual is a tree of AND and OR, whose leaves are called terms. There is no NOT above a term, so NULL can count
+ * as false. Terms and quals are tested in the plan's order, which keeps the security levels.
+ *
+ * The lengths of the lists replace the planner's guesses, and the plans for bitmaps take their keys from the lists.
+ */
+#pragma once
+
+#include "pg/compat.h"
+
+namespace vecext::search {
+
+struct TermPlan {
+	enum class Kind {
+		kOnRow, /* any other condition */
+		kFixed, /* it reads no column, as in `is_admin() OR ...` */
+		kList,
+	};
+	Kind kind;
+	double share;     /* of the rows that pass, as the planner expected */
+	double key_share; /* kList: of the rows that have one key */
+	Expr *lookup;     /* kList: see KeyList; may be null */
+};
+
+/* For custom_exprs. */
+List *encode_term(const TermPlan &term);
+
+/* The arguments of AND or OR. Empty for a term. */
+List *branches_of(const void *condition);
+
+/* Both are shares of the table's rows. */
+struct BitmapSize {
+	double members;
+	double entries; /* that its index scans read */
+};
+
+struct FilterNode;
+
+/* All zeros at first. It lives in the executor's memory. */
+class ListFilter {
+public:
+	/* `terms` has a list for each of the plan's quals: its encoded terms from left to right, or none. */
+	void begin(const List *terms, PlanState *scan);
+	bool is_empty() const { return quals_ == NIL; }
+	/* As ExecInitQual(), for some of the plan's quals. */
+	ExprState *prepare(List *quals) const;
+	/* Makes the index scans of a bitmap's plan take the keys that were fetched. */
+	void supply_keys(PlanState *bitmap) const;
+	void rescan() const;
+
+	/* The rest may fetch lists and evaluate fixed terms. */
+
+	/* Of the rows, those that pass all quals with lists. */
+	double share() const;
+	/* `rows` are those of the table. */
+	BitmapSize size_of(PlanState *bitmap, double rows) const;
+	/* Whether a qual is an OR with a fixed term that is true. A bitmap of its other terms then lacks rows. */
+	bool is_bypassed() const;
+
+private:
+	FilterNode *compile(Expr *condition, const List *terms, int *next);
+	FilterNode *term_with(Expr *list) const;
+	double correction_of(Node *condition, double rows) const;
+
+	PlanState *scan_;
+	List *quals_, *terms_; /* of FilterNodes */
+};
+
+} /* namespace vecext::search */

@@ -1,0 +1,137 @@
+-- key_lists.sql: lists of keys that are known only at run time give the right rows, use indexes, and leak nothing.
+SELECT no_plan();
+
+DO 'BEGIN PERFORM setseed(0.5); END';
+SET jit = off;
+SET max_parallel_maintenance_workers = 0;
+CREATE COLLATION any_case (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+CREATE FUNCTION q() RETURNS vector IMMUTABLE PARALLEL SAFE RETURN '[0.5, 0.5, 0.5]'::vector;
+CREATE FUNCTION me() RETURNS int STABLE PARALLEL SAFE RETURN current_setting('app.reader')::int;
+CREATE TABLE note AS SELECT i AS id, nullif(i / 2, 0) AS doc, i % 1500 AS owner, ('d' || i / 2)::varchar AS label,
+	('D' || i / 2) COLLATE any_case AS title, ARRAY[random(), random(), random()]::vector(3) AS v
+FROM generate_series(1, 6000) i;
+CREATE INDEX by_doc ON note (doc);
+CREATE INDEX by_owner ON note (owner);
+CREATE INDEX by_label ON note USING hash (label);
+CREATE INDEX by_title ON note (title);
+CREATE INDEX ON note USING hnsw (v vector_l2_ops);
+-- Reader n may see every n-th document. Each list has duplicates, a NULL and a key beyond int.
+CREATE TABLE access AS SELECT reader, doc, ('d' || doc)::varchar AS label
+FROM unnest('{2, 200, 300}'::int[]) reader,
+	LATERAL (SELECT generate_series(0, 3000, reader) UNION ALL VALUES (600), (NULL), (4294967297)) docs (doc);
+CREATE INDEX ON access (reader, doc);
+CREATE FUNCTION my_docs() RETURNS bigint[] STABLE RETURN ARRAY(SELECT doc FROM access WHERE reader = me());
+VACUUM ANALYZE note, access;
+ALTER TABLE note ENABLE ROW LEVEL SECURITY;
+CREATE POLICY mine ON note;
+GRANT ALL ON note, access TO pg_monitor;
+
+CREATE FUNCTION lines_of(statement text, reader int) RETURNS text LANGUAGE plpgsql SET role = pg_monitor AS $$
+DECLARE
+	line record;
+	lines text := '';
+BEGIN
+	PERFORM set_config('app.reader', reader::text, true);
+	FOR line IN EXECUTE statement LOOP
+		lines := lines || line || E'\n';
+	END LOOP;
+	RETURN lines;
+END $$;
+CREATE FUNCTION exact_lines_of(statement text, reader int) RETURNS text SET enable_indexscan = off
+	RETURN lines_of(statement, reader);
+CREATE FUNCTION plan_of(statement text, reader int) RETURNS text
+	RETURN lines_of('EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) ' || statement, reader);
+CREATE FUNCTION nearest(condition text = 'true') RETURNS text
+	RETURN format('SELECT id FROM note WHERE %s ORDER BY v <-> q() LIMIT 10', condition);
+CREATE FUNCTION is_right(statement text, reader int, pattern text, name text) RETURNS SETOF text BEGIN ATOMIC
+	VALUES (is(lines_of(statement, reader), exact_lines_of(statement, reader), name || ': rows')),
+		(matches(plan_of(statement, reader), pattern, name || ': plan'));
+END;
+CREATE FUNCTION is_served(policy text) RETURNS SETOF text LANGUAGE plpgsql AS $$ BEGIN
+	EXECUTE format('ALTER POLICY mine ON note USING (%s)', policy);
+	RETURN QUERY SELECT is_right(nearest(), 200, 'Strategy: exact over bitmap"', policy || ', few keys');
+	RETURN QUERY SELECT is_right(nearest(), 2, 'Strategy: graph, [a-z ]*"', policy || ', many keys');
+	RETURN QUERY SELECT is_right(nearest(), 7, 'Strategy: exact over bitmap"', policy || ', no keys');
+END $$;
+\set listed 'doc IN (SELECT doc FROM access WHERE reader = me())'
+\set exists 'EXISTS (SELECT FROM access a WHERE reader = me() AND a.doc = note.doc)'
+
+SELECT is_served(policy) FROM unnest(ARRAY[
+	:'listed',
+	:'exists',
+	'owner = me() OR ' || :'listed',
+	'owner = me() OR (id % 9 > 0 AND ' || :'exists' || ')',
+	'doc = ANY (ARRAY(SELECT doc FROM access WHERE reader = me()))',
+	'doc = ANY ((SELECT array_agg(doc) FROM access WHERE reader = me())::bigint[])',
+	'doc = ANY (my_docs())',
+	'doc IN (SELECT unnest(my_docs()))',
+	'label IN (SELECT label FROM access WHERE reader = me())',
+	'title IN (SELECT label FROM access WHERE reader = me())',
+	'me() = 0 OR doc IN (SELECT doc FROM access WHERE reader = me() AND 1 / (SELECT me()) >= 0)']) policy;
+SELECT is_right(nearest(), 0, 'Strategy: graph', 'a term without columns opens all rows, and its list is not run');
+SELECT is_right(nearest('owner < 5'), 0, 'by_owner \(actual', 'another bitmap still serves then');
+
+ALTER POLICY mine ON note USING (:exists);
+SELECT matches(plan_of(nearest(), 2), 'actual rows=51[23](\.00)? loops=1\)', 'only the start of a long list is fetched');
+SELECT is_right(nearest('id % 100 < 1'), 2, 'on access[^\n]* loops=2\)', 'the rest follows after many lookups');
+SELECT is_right(nearest() || ' FOR UPDATE', 200, 'exact over bitmap', 'FOR UPDATE');
+
+ALTER POLICY mine ON note USING (:listed);
+SELECT is_right(nearest('owner < 400'), 200, 'by_doc \(actual', 'a short list gives the smaller bitmap');
+SELECT is_right(nearest('owner < 30'), 2, 'by_doc \(never', 'a long list gives the larger bitmap');
+PREPARE search AS SELECT id FROM note ORDER BY v <-> q() LIMIT 10;
+SELECT is(lines_of('EXECUTE search', reader), exact_lines_of(nearest(), reader), 'one plan serves reader ' || reader)
+FROM unnest('{200, 2, 7, 300}'::int[]) reader;
+
+SELECT set_config(name, 'on', false) AS parallel FROM pg_settings WHERE name IN ('force_parallel_mode', 'debug_parallel_query') \gset
+SELECT matches(plan_of(nearest(), 200), 'Gather.*Vector Search.*by_doc \(actual rows=29', 'a parallel worker fetches the list');
+SELECT set_config(name, 'off', false) AS parallel FROM pg_settings WHERE name IN ('force_parallel_mode', 'debug_parallel_query') \gset
+
+-- Security.
+CREATE FUNCTION leak(doc int) RETURNS int IMMUTABLE COST 0.001 LANGUAGE plpgsql AS $$ BEGIN
+	ASSERT current_user <> 'pg_monitor' OR doc % me() = 0, 'saw a hidden row';
+	RETURN doc;
+END $$;
+CREATE INDEX by_leak ON note (leak(doc));
+SELECT is_right(nearest('leak(doc) > 0'), reader, 'Vector Search', 'a leaky function, reader ' || reader)
+FROM unnest('{2, 200}'::int[]) reader;
+SELECT is_right(nearest('owner = 1 OR leak(doc) IN (SELECT generate_series(1, 30))'), 2, '^(?!.*by_leak).*Vector Search',
+	'a leaky operand gets no index before the policy');
+CREATE POLICY also ON note AS RESTRICTIVE USING (id % 9 > 0);
+SELECT is_right(nearest(), 200, 'exact over bitmap', 'a leakproof list gets an index after another policy');
+DROP POLICY also ON note;
+
+BEGIN;
+SELECT exact_lines_of(nearest(), 200) AS before \gset
+SET ROLE pg_monitor;
+DECLARE early CURSOR FOR SELECT id FROM note ORDER BY v <-> q() LIMIT 10;
+RESET ROLE;
+UPDATE access SET reader = 201 WHERE reader = 200;
+SELECT is(lines_of('FETCH ALL FROM early', 200), :'before', 'the list has the snapshot of its statement');
+SELECT is(lines_of('EXECUTE search', 200), '', 'the next statement sees the change');
+UPDATE access SET reader = 200 WHERE reader = 201;
+COMMIT;
+
+ALTER TABLE access ENABLE ROW LEVEL SECURITY;
+CREATE POLICY low ON access USING (doc < 700);
+SELECT is_right(nearest(), 200, 'by_doc \(actual rows=6', 'the list has the policies of its table');
+ALTER TABLE access DISABLE ROW LEVEL SECURITY;
+REVOKE ALL ON access FROM pg_monitor;
+SELECT throws_ok('SELECT lines_of(nearest(), 200)', '42501', 'permission denied for table access');
+GRANT ALL ON access TO pg_monitor;
+
+-- Without a policy.
+ALTER TABLE note DISABLE ROW LEVEL SECURITY;
+SELECT is_right(format('SELECT id FROM unnest(ARRAY[200, 2, 300, 300, NULL, 0, 7, 200]) r, LATERAL (%s) s', nearest(condition)),
+	0, 'Vector Search.*by_doc \(actual', 'rescans of ' || condition)
+FROM unnest(ARRAY[
+	'doc = ANY (ARRAY(SELECT doc FROM access WHERE reader = r))',
+	'owner = r OR doc IN (SELECT doc FROM access WHERE reader = 200)',
+	'owner < 60 AND (r = 0 OR doc IN (SELECT doc FROM access WHERE reader = r))',
+	'owner = 1 OR EXISTS (SELECT FROM access a WHERE reader = r AND a.doc = note.doc)']) condition;
+SELECT is_right(nearest('doc = ANY (ARRAY(SELECT generate_series(0, 400000, 2)))'), 0, 'Strategy: graph', 'a huge list');
+SELECT is_right(nearest('doc = ANY (ARRAY(SELECT i % 9 FROM generate_series(1, 100000) i))'), 0,
+	'Strategy: exact over bitmap"', 'duplicates count once');
+SELECT is(lines_of(nearest(format('NOT (%s)', :'listed')), 200), '', 'NOT IN keeps no row if the list has NULL');
+
+SELECT finish();
