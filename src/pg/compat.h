@@ -271,6 +271,14 @@ inline void require_privilege([[maybe_unused]] Query *query, RangeTblEntry *tabl
 #endif
 }
 
+/* For a query whose tables are copied from the range table of `from`: they need the same privileges. */
+inline void share_privileges([[maybe_unused]] const Query *from, [[maybe_unused]] Query *to)
+{
+#if PG_VERSION_NUM >= 160000
+	to->rteperminfos = from->rteperminfos;
+#endif
+}
+
 /* Logs images of consecutive new pages of a relation in one record, at most 32. */
 inline void log_new_pages(Relation relation, int count, BlockNumber *blocks, char **pages)
 {

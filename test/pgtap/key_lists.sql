@@ -8,11 +8,13 @@ CREATE COLLATION any_case (provider = icu, locale = 'und-u-ks-level2', determini
 CREATE FUNCTION q() RETURNS vector IMMUTABLE PARALLEL SAFE RETURN '[0.5, 0.5, 0.5]'::vector;
 CREATE FUNCTION me() RETURNS int STABLE PARALLEL SAFE RETURN current_setting('app.reader')::int;
 CREATE TABLE note AS SELECT i AS id, nullif(i / 2, 0) AS doc, i % 1500 AS owner, ('d' || i / 2)::varchar AS label,
-	('D' || i / 2) COLLATE any_case AS title, ARRAY[random(), random(), random()]::vector(3) AS v
+	('D' || i / 2) COLLATE any_case AS title, (i / 2)::point_id AS point,
+	ARRAY[random(), random(), random()]::vector(3) AS v
 FROM generate_series(1, 6000) i;
 CREATE INDEX by_doc ON note (doc);
 CREATE INDEX by_owner ON note (owner);
 CREATE INDEX by_label ON note USING hash (label);
+CREATE INDEX by_point ON note (point);
 CREATE INDEX by_title ON note (title);
 CREATE INDEX ON note USING hnsw (v vector_l2_ops);
 -- Reader n may see every n-th document. Each list has duplicates, a NULL and a key beyond int.
@@ -64,6 +66,7 @@ SELECT is_served(policy) FROM unnest(ARRAY[
 	'doc = ANY (ARRAY(SELECT doc FROM access WHERE reader = me()))',
 	'doc = ANY ((SELECT array_agg(doc) FROM access WHERE reader = me())::bigint[])',
 	'doc = ANY (my_docs())',
+	'point = ANY (my_docs())',
 	'doc IN (SELECT unnest(my_docs()))',
 	'label IN (SELECT label FROM access WHERE reader = me())',
 	'title IN (SELECT label FROM access WHERE reader = me())',
@@ -133,5 +136,34 @@ SELECT is_right(nearest('doc = ANY (ARRAY(SELECT generate_series(0, 400000, 2)))
 SELECT is_right(nearest('doc = ANY (ARRAY(SELECT i % 9 FROM generate_series(1, 100000) i))'), 0,
 	'Strategy: exact over bitmap"', 'duplicates count once');
 SELECT is(lines_of(nearest(format('NOT (%s)', :'listed')), 200), '', 'NOT IN keeps no row if the list has NULL');
+
+-- The keys of a join.
+CREATE TABLE team (doc bigint PRIMARY KEY, label text, reader int);
+INSERT INTO team SELECT doc, 'd' || doc, CASE WHEN doc % 5 = 0 THEN 1 + doc / 5 % 3 ELSE 0 END FROM generate_series(1, 3000) doc;
+CREATE INDEX ON team (reader);
+ANALYZE team;
+GRANT ALL ON team TO pg_monitor;
+SET enable_sort = off; -- so few short vectors would be sorted
+CREATE FUNCTION joined(clauses text) RETURNS text RETURN format('SELECT id FROM note %s ORDER BY v <-> q() LIMIT 10', clauses);
+SELECT is_right(joined(clauses), 1, 'Vector Search[^\n]*rows=10\M.*Filter: [^\n]*= ANY', clauses) FROM unnest(ARRAY[
+	'JOIN team USING (doc) WHERE reader = me()',
+	'JOIN team USING (label) WHERE reader = me()',
+	'WHERE doc IN (SELECT doc FROM team WHERE reader = me())',
+	'WHERE EXISTS (SELECT FROM team WHERE team.doc = note.doc AND reader = me())']) clauses;
+SELECT is_right(joined(clauses), 1, '^(?!.*= ANY).*Vector Search', clauses) FROM unnest(ARRAY[
+	'JOIN team USING (doc) WHERE reader = 0',
+	'JOIN team USING (doc) WHERE reader = me() AND reader > (random() - 2)::int',
+	'LEFT JOIN access a ON a.doc = note.doc AND reader = 200',
+	'WHERE NOT EXISTS (SELECT FROM team WHERE team.doc = note.doc AND reader = me())']) clauses;
+SELECT is_right(format('SELECT id FROM unnest(ARRAY[1, 0, 2, 7, 3]) r, LATERAL (%s) s', joined('JOIN team USING (doc) WHERE reader = r')),
+	1, '= ANY', 'rescans of a join, with short and long lists');
+ALTER TABLE team ENABLE ROW LEVEL SECURITY;
+CREATE POLICY own ON team USING (reader = me());
+SELECT is_right(joined('JOIN team USING (doc)'), 2, 'Vector Search[^\n]*rows=10\M', 'a joined table keeps its policy');
+SELECT is_right(joined('JOIN team USING (doc) WHERE leak(reader) > 0'), 2, '^(?!.*= ANY)', 'a leaky condition gives no list');
+CREATE VIEW my_team AS SELECT doc FROM team WHERE reader = me();
+GRANT SELECT ON my_team TO pg_monitor;
+REVOKE ALL ON team FROM pg_monitor;
+SELECT is_right(joined('JOIN my_team USING (doc)'), 1, '= ANY', 'a joined view keeps the privileges of its owner');
 
 SELECT finish();

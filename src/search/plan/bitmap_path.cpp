@@ -129,7 +129,7 @@ BitmapHeapPath *new_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable
 
 BitmapHeapPath *own_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable)
 {
-	if (!is_bitmap_of_use(rel))
+	if (rel->baserestrictinfo == NIL || !is_bitmap_of_use(rel))
 		return nullptr;
 	BitmapHeapPath *known = known_bitmap_path(rel, usable);
 	return known != nullptr ? known : new_bitmap_path(root, rel, usable);
@@ -154,11 +154,15 @@ BitmapHeapPath *bitmap_path_with(PlannerInfo *root, RelOptInfo *rel, List *usabl
 
 } /* namespace */
 
-const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served)
+const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, RestrictInfo *join_keys)
 {
 	auto *paths = static_cast<FilterPaths *>(palloc0(sizeof(FilterPaths)));
 	paths->lists = list_conditions(root, rel);
-	if (!enable_bitmapscan || rel->baserestrictinfo == NIL)
+	if (ListCondition *implied = join_keys != nullptr ? implied_list_condition(root, rel, join_keys) : nullptr) {
+		paths->implied = list_make1(join_keys);
+		paths->lists = lappend(paths->lists, implied);
+	}
+	if (!enable_bitmapscan || (rel->baserestrictinfo == NIL && paths->implied == NIL))
 		return paths;
 	List *const usable = bitmap_indexes(root, rel, served);
 	paths->bitmap = own_bitmap_path(root, rel, usable);

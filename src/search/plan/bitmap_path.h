@@ -14,16 +14,19 @@
 
 namespace vecext::search {
 
-/* Which bitmap is cheaper depends on the lengths of the lists, so the node chooses at run time. Each is null if it is
+/* Which bitmap is cheaper depends on the lengths of the lists, so the node chooses at run time. Either is null if it is
  * of no use. */
 struct FilterPaths {
-	const List *lists;           /* see list_conditions() */
+	List *implied;               /* RestrictInfos that only the search tests */
+	List *lists;                 /* see list_conditions() */
 	BitmapHeapPath *bitmap;      /* PostgreSQL's own for the relation's quals */
 	BitmapHeapPath *list_bitmap; /* one that also has index_conditions() */
 };
 
-/* The bitmaps leave out the indexes for `served`, which is null or a condition @@ or && that the search answers itself. */
-const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served);
+/* The bitmaps leave out the indexes for `served`, which is null or a condition @@ or && that the search answers itself.
+ * `join_keys` is null or a join_key_condition(). */
+const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served,
+								RestrictInfo *join_keys);
 
 /* The IndexOptInfos that an index scan or a bitmap scan reads. */
 List *indexes_of_path(const Path *path);

@@ -213,6 +213,17 @@ List *list_conditions(PlannerInfo *root, const RelOptInfo *rel)
 	return conditions;
 }
 
+ListCondition *implied_list_condition(PlannerInfo *root, const RelOptInfo *rel, RestrictInfo *implied)
+{
+	auto *subplan = reinterpret_cast<Node *>(implied->clause);
+	if (!is_list_term(subplan))
+		return nullptr;
+	ScalarArrayOpExpr *any = as_array_term(subplan);
+	auto *lookup = reinterpret_cast<Expr *>(makeBoolConst(true, false));
+	List *const terms = list_make1(encode_term(plan_list_term(root, static_cast<int>(rel->relid), any, lookup)));
+	return candidates::create<ListCondition>(ListCondition{implied, &any->xpr, terms});
+}
+
 const ListCondition *find_list_condition(const List *conditions, const RestrictInfo *given)
 {
 	ListCell *cell;

@@ -20,6 +20,9 @@ struct ListCondition {
 /* ListConditions for the relation's own conditions, other than volatile ones. */
 List *list_conditions(PlannerInfo *root, const RelOptInfo *rel);
 
+/* For a subplan that a join implies, or null if it is no list. All rows pass while a long list is not fetched. */
+ListCondition *implied_list_condition(PlannerInfo *root, const RelOptInfo *rel, RestrictInfo *implied);
+
 /* Null if `given` has no list. */
 const ListCondition *find_list_condition(const List *conditions, const RestrictInfo *given);
 

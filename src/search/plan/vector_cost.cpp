@@ -102,7 +102,10 @@ double share_wanted(PlannerInfo *root, const SearchGoal &goal, double rows)
 bool depends_on_lists(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &filter)
 {
 	constexpr double kFewRows = 100;
-	if (filter.lists == NIL || !is_hnsw(goal.form.index) || !goal.ordered)
+	/* At the cost of one whole scan, it would also undercut the sort of a narrow join. */
+	const bool is_comparable = filter.bitmap != nullptr || bms_membership(root->all_baserels) == BMS_SINGLETON;
+	const bool has_own_lists = list_length(filter.lists) > list_length(filter.implied);
+	if (!has_own_lists || !is_comparable || !is_hnsw(goal.form.index) || !goal.ordered)
 		return false;
 	const RelOptInfo *rel = goal.form.index->rel;
 	List *const others = without_lists(filter.lists, rel->baserestrictinfo);

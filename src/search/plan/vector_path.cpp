@@ -20,6 +20,7 @@ extern "C" {
 #include "search/plan/bitmap_path.h"
 #include "search/plan/count_path.h"
 #include "search/plan/id_conditions.h"
+#include "search/plan/join_keys.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/missed_rows.h"
 #include "search/plan/range_estimate.h"
@@ -316,7 +317,7 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 	return goals;
 }
 
-List *paths_of(PlannerInfo *root, RelOptInfo *rel, const List *goals)
+List *paths_of(PlannerInfo *root, RelOptInfo *rel, const List *goals, RestrictInfo *join_keys = nullptr)
 {
 	const FilterPaths *filter = nullptr;
 	const RestrictInfo *served = nullptr;
@@ -325,7 +326,7 @@ List *paths_of(PlannerInfo *root, RelOptInfo *rel, const List *goals)
 	foreach (cell, goals) {
 		if (filter == nullptr || served != goal_at(cell)->overlap) {
 			served = goal_at(cell)->overlap;
-			filter = filter_paths(root, rel, served);
+			filter = filter_paths(root, rel, served, join_keys);
 		}
 		CustomPath *custom = make_vector_path(root, *goal_at(cell), *filter);
 		cost_vector_path(root, &custom->path, *goal_at(cell), *filter);
@@ -347,7 +348,8 @@ void add_graph_paths(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
 		order_by_window_of_rank(root);
 	const Ordering ordering = ordering_of(root, rel);
 	const List *goals = may_search(root, rel) ? allowed_goals(root, rel, indexes, orders, ordering) : NIL;
-	const List *paths = paths_of(root, rel, goals);
+	const bool seeks_nearest = goals != NIL && orders != NIL && ordering == Ordering::kNearest;
+	const List *paths = paths_of(root, rel, goals, seeks_nearest ? join_key_condition(root, rel) : nullptr);
 	/* A plain scan may end with too few rows, so it stays only where the user has asked for it. */
 	const bool as_in_pgvector = orders == NIL || is_hnsw(goal_at(list_head(orders))->form.index);
 	const bool asked_for = !enable_filtered_scan || (ordering == Ordering::kForced && goals == NIL && as_in_pgvector);

@@ -240,6 +240,7 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 {
 	const SearchGoal &goal = *static_cast<const SearchGoal *>(linitial(path->custom_private));
 	const FilterPaths &filter = *static_cast<const FilterPaths *>(lthird(path->custom_private));
+	clauses = list_concat_copy(clauses, filter.implied);
 	const List *volatiles = volatile_conditions(root, clauses);
 	List *const tested = list_difference_ptr(clauses, volatiles);
 	const PlanQuals quals = quals_of(filter, clauses);
@@ -283,7 +284,8 @@ CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, const Fi
 	custom->path.pathtarget = rel->reltarget;
 	custom->path.param_info = get_baserel_parampathinfo(root, rel, goal.outer);
 	custom->path.parallel_safe =
-		rel->consider_parallel && is_parallel_safe(root, reinterpret_cast<Node *>(expressions));
+		rel->consider_parallel &&
+		is_parallel_safe(root, reinterpret_cast<Node *>(list_concat_copy(expressions, filter.implied)));
 	custom->path.pathkeys = goal.ordered ? list_make1(linitial(root->query_pathkeys)) : NIL;
 	custom->flags = CUSTOMPATH_SUPPORT_PROJECTION;
 	custom->methods = &path_methods;

@@ -120,6 +120,7 @@ NEAREST = [
     SORTED + " {limit} FOR UPDATE",
     ROWS + " AND {within} ORDER BY d {direction} {limit}",
     JOINED + " ORDER BY d {direction} {limit}",
+    JOINED + " AND region = 1 ORDER BY d {direction} {limit}",
     JOINED + " AND (id / 24 + region) % 2 < 1 ORDER BY d {direction} {limit}",
     JOINED + " AND (id / 24 + region) % 8 < 1 ORDER BY d {direction} {limit}",
     JOINED + " AND (id + region) % 40 < 1 ORDER BY d {direction}, id {limit}",

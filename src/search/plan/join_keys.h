@@ -1,0 +1,17 @@
+/*
+ * join_keys.h: lets a search skip the rows that a join would drop.
+ *
+ * Below a join, a search must measure and return every row in order, although most may find no partner. So the search
+ * gets the further condition `key IN (SELECT key FROM other WHERE ...)`, which list_conditions.h turns into a list.
+ * The join stays as it is, and the condition changes no result.
+ */
+#pragma once
+
+#include "pg/compat.h"
+
+namespace vecext::search {
+
+/* That condition for the joined table that keeps the fewest rows. Null if fetching its keys would not pay. */
+RestrictInfo *join_key_condition(PlannerInfo *root, const RelOptInfo *rel);
+
+} /* namespace vecext::search */
