@@ -43,6 +43,7 @@ extern "C" {
 #include "search/plan/named_queries.h"
 #include "search/plan/unread_distance.h"
 #include "search/plan/vector_path.h"
+#include "search/run/lazy_merge.h"
 #include "versions/text_indexes.h"
 
 namespace vecext {
@@ -110,6 +111,7 @@ void on_executor_start(QueryDesc *query, int flags)
 	foreign::refuse_exchanged_tables(query);
 	(earlier_hooks.executor_start ? earlier_hooks.executor_start : standard_ExecutorStart)(query, flags);
 	pg::allow_hot_updates(query);
+	search::make_merges_lazy(query);
 }
 
 void on_object_access(ObjectAccessType access, Oid catalog, Oid id, int column, void *argument)

@@ -21,6 +21,9 @@ int copy_memory = kCopyMemoryAuto;
 
 namespace {
 
+/* Another layout needs another name, because sessions with an older library may have made theirs. */
+constexpr const char *kDirectoryName = "vecext packed copies 2";
+
 constexpr uint32 kQuietSeconds = 600, kQuietSecondsWithoutKeeper = 60;
 
 bool is_entry_of(const CopyEntry &entry, const pg::RelationFile &file)
@@ -96,8 +99,7 @@ CopyDirectory *copy_directory()
 	static CopyDirectory *directory;
 	static bool asked;
 	if (!asked)
-		directory =
-			static_cast<CopyDirectory *>(pg::spare_shared_memory("vecext packed copies", sizeof(CopyDirectory)));
+		directory = static_cast<CopyDirectory *>(pg::spare_shared_memory(kDirectoryName, sizeof(CopyDirectory)));
 	asked = true;
 	return directory;
 }

@@ -123,6 +123,8 @@ const SharedCopy *AttachedCopies::find(const EntryRef &ref)
 {
 	if (ref.entry == nullptr)
 		return nullptr;
+	if (!was_used_)
+		drops_seen_ = copy_directory()->drops;
 	was_used_ = true;
 	detach_dropped();
 	if (ref.state() < CopyState::kBuilding)

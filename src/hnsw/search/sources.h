@@ -9,6 +9,8 @@
  */
 #pragma once
 
+#include <optional>
+
 #include "candidates/source.h"
 #include "hnsw/pages/options.h"
 #include "pg/filter_rows.h"
@@ -66,6 +68,10 @@ ScanWants aim_search(IndexSearch *search, uint32 k, bool is_filtered);
 EffortByRank nodes_for_target(const IndexSearch *search);
 /* For EXPLAIN: the mean recall of searches like the last one. NaN if it is unknown. */
 double describe_recall(const IndexSearch *search, uint32 k);
+
+/* After describe_index() and aim_search(): an SQL distance below which the index has no row, if it is small and has a
+ * full copy. The bound is certain if the search wants everything, and else very likely. */
+std::optional<double> least_distance(IndexSearch *search, const ScanWants &wants);
 
 /* The graph distance of an SQL distance, plus what rounding may take away. */
 float graph_distance(const IndexSearch *search, double distance);

@@ -10,6 +10,8 @@
  */
 #pragma once
 
+#include <optional>
+
 #include "search/run/search_state.h"
 
 namespace vecext::search {
@@ -20,6 +22,9 @@ namespace vecext::search {
 SearchMethod *create_graph_method(FilteredSearch &search);    /* hnsw */
 SearchMethod *create_postings_method(FilteredSearch &search); /* inverted, of sparse vectors or texts */
 SearchMethod *create_max_sim_method(FilteredSearch &search);  /* inverted, of multivectors */
+
+/* Before the first batch over an hnsw index: an SQL distance that no row comes before, if that is cheap to tell. */
+std::optional<double> bound_graph_search(const FilteredSearch &search);
 
 /* Before each query. */
 void forget_query(FilteredSearch &search);

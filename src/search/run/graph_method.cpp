@@ -13,6 +13,10 @@
 #include "search/run/table_probes.h"
 #include "search/run/unindexed_rows.h"
 
+extern "C" {
+#include "storage/predicate.h"
+}
+
 namespace vecext::search {
 
 namespace {
@@ -127,6 +131,31 @@ private:
 };
 
 } /* namespace */
+
+/* It has an IndexSearch of its own, so that one partition after another uses the same memory. */
+std::optional<double> bound_graph_search(const FilteredSearch &search)
+{
+	const SearchPlan &plan = search.plan;
+	const ScanQuery &query = search.query;
+	if (plan.examples || query.spec.all_rows || passes_none(query) || (plan.by_cosine && query.spec.nan_first))
+		return std::nullopt;
+	PredicateLockRelation(plan.index, search.table->snapshot);
+	candidates::SearchStats stats = {};
+	hnsw::IndexSearch *index = hnsw::create_search(plan.index, search.table, &stats);
+	MemoryContext caller = MemoryContextSwitchTo(hnsw::query_context(index));
+	hnsw::begin_query(index, {.value = {query.value, query.is_null}, .by_cosine = plan.by_cosine});
+	const hnsw::IndexFacts facts = hnsw::describe_index(index);
+	std::optional<double> least;
+	if (facts.has_copy && facts.odd_query == 0 &&
+		(facts.unindexed & (query.spec.unindexed | candidates::kHugeRows)) == 0) {
+		hnsw::ScanWants wants = hnsw::aim_search(index, sought_at_first(query), plan.filter != nullptr);
+		wants.everything |= filter_strategy != kChooseStrategy && is_exact(static_cast<Strategy>(filter_strategy));
+		least = hnsw::least_distance(index, wants);
+	}
+	MemoryContextSwitchTo(caller);
+	hnsw::destroy_search(index);
+	return least;
+}
 
 SearchMethod *create_graph_method(FilteredSearch &search)
 {

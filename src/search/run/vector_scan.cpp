@@ -49,6 +49,9 @@ struct VectorScanState {
 	FilteredSearch search;
 	VolatileQuals volatiles;
 	uint64 rejected_reported; /* of stats.rows_rejected, to the instrumentation */
+	MergedScan merged;
+	ExprState *sort_key;                  /* of that merge, from `measured`; null until it is needed */
+	std::optional<double> least_distance; /* the last bound for it */
 };
 
 VectorScanState *state_of(CustomScanState *node)
@@ -361,6 +364,52 @@ void rescan(CustomScanState *node)
 	state->query_ready = false;
 }
 
+/* ---- below Merge Append ---- */
+
+/* Whether an expression is the distance, or arithmetic on it and constants. */
+bool is_form_of(const Expr *key, const Expr *distance)
+{
+	if (equal(key, distance))
+		return true;
+	if (!IsA(key, OpExpr))
+		return false;
+	const List *operands = reinterpret_cast<const OpExpr *>(key)->args;
+	const auto *left = static_cast<Expr *>(linitial(operands)), *right = static_cast<Expr *>(llast(operands));
+	if (left == right || IsA(left, Const))
+		return is_form_of(right, distance);
+	return IsA(right, Const) && is_form_of(left, distance);
+}
+
+/* NULL if the sort key is something that a condition makes equal to the distance. */
+NullableDatum sort_key_at(VectorScanState *state, AttrNumber column, double distance)
+{
+	PlanState *node = &state->css.ss.ps;
+	Expr *key = list_nth_node(TargetEntry, node->plan->targetlist, column - 1)->expr;
+	DistanceUse use = {static_cast<Expr *>(lsecond(plan_of(&state->css)->custom_exprs)), false};
+	if (equal(key, use.distance))
+		return {Float8GetDatum(distance), false};
+	NullableDatum result = {0, true};
+	if (!is_form_of(key, use.distance))
+		return result;
+	if (state->sort_key == nullptr) {
+		MemoryContext caller = MemoryContextSwitchTo(node->state->es_query_cxt);
+		state->sort_key =
+			ExecInitExpr(reinterpret_cast<Expr *>(use_measured(reinterpret_cast<Node *>(key), &use)), node);
+		MemoryContextSwitchTo(caller);
+	}
+	store_measured(state, false, Float8GetDatum(distance));
+	result.value = ExecEvalExprSwitchContext(state->sort_key, node->ps_ExprContext, &result.isnull);
+	return result;
+}
+
+/* A bound ignores the filter. If rows are spread evenly, one scan in e has none of the nearest `merged` rows. */
+bool bound_pays(const ScanQuery &query, int merged)
+{
+	const FilterEstimates &estimates = query.estimates;
+	const double rank = estimates.limit * std::max(estimates.reach / std::max(estimates.matches, 1.0), 1.0);
+	return merged > 1 && rank > 0 && rank <= merged;
+}
+
 /* ---- EXPLAIN ---- */
 
 void explain_order(CustomScanState *node, List *ancestors, ExplainState *es)
@@ -383,6 +432,8 @@ void explain_scan(CustomScanState *node, List *ancestors, ExplainState *es)
 	explain_order(node, ancestors, es);
 	if (state->search.plan.quals != nullptr && es->costs)
 		explain_count("Estimated Matches", state->plan.estimates.matches, es);
+	if (state->least_distance && state->search.stats.searches == 0)
+		ExplainPropertyFloat("Least Distance", nullptr, *state->least_distance, 3, es);
 	if (!es->analyze || state->search.stats.searches == 0)
 		return;
 	state->search.method->explain(es);
@@ -443,6 +494,30 @@ Expr *order_of_vector_scan(const Plan *plan)
 	if (scan->methods != &vector_scan_methods || !decode_plan(scan->custom_private).spec.ordered)
 		return nullptr;
 	return static_cast<Expr *>(lsecond(scan->custom_exprs));
+}
+
+MergedScan *merged_scan_of(PlanState *node)
+{
+	if (!IsA(node, CustomScanState) || castNode(CustomScanState, node)->methods != &exec_methods)
+		return nullptr;
+	auto *state = reinterpret_cast<VectorScanState *>(node);
+	return state->plan.spec.ordered && !state->plan.inverted ? &state->merged : nullptr;
+}
+
+NullableDatum bound_first_row(PlanState *node, AttrNumber column, int merged)
+{
+	auto *state = reinterpret_cast<VectorScanState *>(node);
+	/* EXPLAIN would tell which partitions have hidden rows near the query. */
+	if (state->plan.guarded || state->measured == nullptr)
+		return {0, true};
+	take_query(state);
+	state->least_distance = bound_pays(state->search.query, merged) ? bound_graph_search(state->search) : std::nullopt;
+	return state->least_distance ? sort_key_at(state, column, *state->least_distance) : NullableDatum{0, true};
+}
+
+bool drops_late_rows(PlanState *node)
+{
+	return reinterpret_cast<VectorScanState *>(node)->search.query.drops_late_rows;
 }
 
 List *encode_plan(const VectorScanPlan &plan)

@@ -23,6 +23,7 @@ extern "C" {
 }
 
 #include "search/run/filtered_search.h"
+#include "search/run/lazy_merge.h"
 
 namespace vecext::search {
 
@@ -51,6 +52,14 @@ extern const CustomScanMethods vector_scan_methods;
 /* The distance that a plan node of this kind gives its rows in the order of; null where
  * there is none, or the node is another. */
 Expr *order_of_vector_scan(const Plan *plan);
+
+/* For lazy_merge.h. Null unless the node is an ordered search of an hnsw index. The next two take only such nodes. */
+MergedScan *merged_scan_of(PlanState *node);
+/* Before the first row: a value of the sort key in `column` that no row comes before. NULL if that is unknown, or if
+ * most of the `merged` scans will be read anyway. */
+NullableDatum bound_first_row(PlanState *node, AttrNumber column, int merged);
+/* After the first row: whether the order must be strict. */
+bool drops_late_rows(PlanState *node);
 
 /* Makes the node known to readers of serialized plans. Once, from _PG_init. */
 void register_vector_scan();

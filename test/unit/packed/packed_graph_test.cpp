@@ -6,6 +6,7 @@
 #include <thread>
 
 #include "packed/mirror.h"
+#include "vecext/packed/nearest.h"
 
 namespace vecext::packed {
 namespace {
@@ -85,6 +86,24 @@ TEST_P(PackedMetric, CertainBoundsHoldAtAnyLengthOfTheQueryAndAreNarrow)
 			EXPECT_TRUE(length != 1 || rivals < 20) << rivals;
 			EXPECT_EQ(bounds[200].node, hnsw::kNoNode);
 		}
+}
+
+TEST_P(PackedMetric, CodesBoundTheNearestNodeAsVectorsDo)
+{
+	for (const uint32_t dims : {100, 384, 768}) {
+		Mirror mirror(GetParam(), dims, 150, 4, dims);
+		for (int i = 0; i < 50; i++) {
+			const std::vector<float> vector = mirror.draw();
+			const std::vector<uint32_t> order = mirror.order(vector);
+			MirrorSearch search(mirror, vector);
+			const float nearest = mirror.exact(vector, order[0]), median = mirror.exact(vector, order[75]);
+			for (const Certainty certainty : {Certainty::kLikely, Certainty::kCertain}) {
+				const float bound = bound_nearest(search.memory.arena(), mirror.graph, search.query, certainty);
+				ASSERT_LE(bound, nearest);
+				ASSERT_GT(bound, nearest - (median - nearest) / 5);
+			}
+		}
+	}
 }
 
 TEST(PackedCodes, EstimatesOfCentredVectorsHaveNoBiasAndTheExpectedError)
