@@ -92,7 +92,7 @@ SELECT set_config(name, 'off', false) AS parallel FROM pg_settings WHERE name IN
 
 -- Security.
 CREATE FUNCTION leak(doc int) RETURNS int IMMUTABLE COST 0.001 LANGUAGE plpgsql AS $$ BEGIN
-	ASSERT current_user <> 'pg_monitor' OR doc % me() = 0, 'saw a hidden row';
+	ASSERT current_user <> 'pg_monitor' OR doc % public.me() = 0, 'saw a hidden row';
 	RETURN doc;
 END $$;
 CREATE INDEX by_leak ON note (leak(doc));
@@ -147,6 +147,7 @@ SET enable_sort = off; -- so few short vectors would be sorted
 CREATE FUNCTION joined(clauses text) RETURNS text RETURN format('SELECT id FROM note %s ORDER BY v <-> q() LIMIT 10', clauses);
 SELECT is_right(joined(clauses), 1, 'Vector Search[^\n]*rows=10\M.*Filter: [^\n]*= ANY', clauses) FROM unnest(ARRAY[
 	'JOIN team USING (doc) WHERE reader = me()',
+	'JOIN team USING (doc) WHERE reader = me() AND team.doc <> (SELECT 0)',
 	'JOIN team USING (label) WHERE reader = me()',
 	'WHERE doc IN (SELECT doc FROM team WHERE reader = me())',
 	'WHERE EXISTS (SELECT FROM team WHERE team.doc = note.doc AND reader = me())']) clauses;
