@@ -10,8 +10,8 @@ import psycopg
 from comparison import Comparison
 from matrices import Matrix
 from server import OWNERS, Server
-from systems import Postgres, encode, literal
 
+from bench.dense.systems import Postgres, encode, literal
 from bench.harness.table import BINARY, ids_of
 from bench.report.records import record
 
@@ -69,7 +69,7 @@ def write_and_search(server: Server, base: Matrix, samples: Samples) -> float:
             samples.take()
         merging.result()
     record(server.name, "burst: most pending rows", most_pending)
-    return float(server.cpu_seconds() - Postgres.cpu_seconds(server) - start)
+    return server.cpu_seconds() - Postgres.cpu_seconds(server) - start
 
 
 def measure(comparison: Comparison, _rows: list[str]) -> None:

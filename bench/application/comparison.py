@@ -7,8 +7,8 @@ from functools import partial
 import numpy as np
 from matrices import Ids, Integers, Matrix, exact_among, recall
 from server import Server
-from systems import literal
 
+from bench.dense.systems import literal
 from bench.report.records import record
 
 Search = Callable[[Server, Sequence[str]], Ids]
@@ -39,4 +39,4 @@ class Comparison:
         for server, (seconds, found) in zip(self.servers, best, strict=True):
             record(server.name, f"{label}: recall@10", recall(found, truth[: len(found)]))
             record(server.name, f"{label}: CPU per query", seconds / len(found) * 1e6, "us")
-        return float(best[0][0] / len(best[0][1]))
+        return float(best[0][0]) / len(best[0][1])

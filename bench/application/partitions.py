@@ -29,7 +29,7 @@ def busy_cores() -> Iterator[None]:
 
 def copy_megabytes(server: Server) -> float:
     server.prewarm()
-    return float(server.sum_over_indexes("(hnsw_copy_stats(oid)).bytes") / 1e6)
+    return server.sum_over_indexes("(hnsw_copy_stats(oid)).bytes") / 1e6
 
 
 def measure_memory(comparison: Comparison) -> None:

@@ -57,7 +57,7 @@ def measure_form(comparison: Comparison, form: str, reader: int) -> float:
     seconds = comparison.measure(f"{form}, {reader} %", search, permitted(len(comparison.base), reader, form))
     for server in comparison.servers:
         server.run("RESET ROLE; RESET ALL")
-    return float(seconds)
+    return seconds
 
 
 def measure(comparison: Comparison, rows: list[str]) -> None:

@@ -8,8 +8,8 @@ from pathlib import Path
 
 import psycopg
 from matrices import Ids, Matrix
-from systems import Postgres, encode
 
+from bench.dense.systems import Postgres, encode
 from bench.report.records import say
 
 ROWS_PER_DOCUMENT = 20
