@@ -181,12 +181,14 @@ void GraphRecallRun::add_node(Hole &hole, uint32 node, ConstNodeRecord record)
 /* The power is fitted (hnsw/recall/README.md). Coarse codes cause misses that have nothing to do with the hole. */
 double GraphRecallRun::corrected(double misses, uint32 k) const
 {
-	constexpr double kMorePower = 0.06, kRowsAroundHole = 10;
+	constexpr double kOfSmallIndex = 0.06, kOfLargeIndex = 0.02, kSmallIndexRows = 1e5, kRowsAroundHole = 10;
+	const double decades = std::log10(std::max(static_cast<double>(population()) / kSmallIndexRows, 1.0));
+	const double more_power = std::lerp(kOfSmallIndex, kOfLargeIndex, std::min(decades, 1.0));
 	const auto codes = static_cast<QuantizerKind>(meta_.codes.kind);
 	const bool is_coarse =
 		meta_.format.compact && (codes == QuantizerKind::kBinary || codes == QuantizerKind::kProduct ||
 								 static_cast<Rescore>(hnsw_rescore) == Rescore::kOff);
-	return unknown_ + (is_coarse ? misses : std::pow(misses, 1 + kMorePower * std::min(kRowsAroundHole / k, 1.0)));
+	return unknown_ + (is_coarse ? misses : std::pow(misses, 1 + more_power * std::min(kRowsAroundHole / k, 1.0)));
 }
 
 void GraphRecallRun::prepare_scan(IndexScanDesc scan, uint32 query, uint32 k)
