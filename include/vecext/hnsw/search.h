@@ -63,6 +63,9 @@
 
 namespace vecext::hnsw {
 
+/* Nodes with equal values hang in a chain. Each leads forward and back. */
+constexpr uint32_t kEdgesOfTwin = 2;
+
 struct SearchQuery {
 	Value value;
 	GraphDistance distance;
@@ -134,6 +137,7 @@ struct LayerSearch {
 	 * be a chain of equal values, which would fill the beam before it has looked anywhere else. */
 	ArenaVector<Candidate> ties;
 	float tied_at = NAN; /* that distance, while run_beam() holds ties back */
+	float tie_width = 0; /* for the next search_layer(): distances that differ by no more count as ties */
 	BeamStretch stretch; /* for the next search_layer(), which clears it */
 	/* Compact layouts, if positive: found() may be left out for nodes that lie so far beyond the beam. */
 	float screen_margin = 0;
@@ -156,6 +160,7 @@ struct LayerSearch {
 		discarded.init(arena);
 		ties.init(arena, 0);
 		tied_at = NAN;
+		tie_width = 0;
 		partial = arena.allocate<float>(kMaxSlots);
 		ids = arena.allocate<uint32_t>(kMaxSlots);
 	}
@@ -198,7 +203,7 @@ struct LayerSearch {
 	{
 		Candidate dropped;
 		if (distance < beam.threshold()) {
-			if (distance == tied_at)
+			if (std::abs(distance - tied_at) <= tie_width)
 				ties.push_back({distance, id});
 			else if (beam.insert(distance, id, &dropped) && keep_discarded)
 				discarded.push(dropped);
@@ -434,6 +439,14 @@ uint32_t screen_nodes(Graph &graph, const SearchQuery &query, LayerSearch &searc
 	return count;
 }
 
+/* Bits and sparse vectors have many ties between different values, and holding those back only makes detours. */
+inline bool may_lead_to_twin(const ConstNodeRecord &record)
+{
+	const ElementType element = record.layout->element;
+	return (element != ElementType::kBit && element != ElementType::kSparse) || record.header().row_count > 1 ||
+		   record.header().slots_used <= kEdgesOfTwin;
+}
+
 template <class Graph, class Found>
 void expand_plain(Graph &graph, const SearchQuery &query, LayerSearch &search, uint32_t id, Found &found)
 {
@@ -441,6 +454,8 @@ void expand_plain(Graph &graph, const SearchQuery &query, LayerSearch &search, u
 	const bool present = graph.visit(id, [&](ConstNodeRecord record) {
 		count = record.header().slots_used;
 		memcpy(search.ids, record.ids(), count * sizeof(uint32_t));
+		if (!may_lead_to_twin(record))
+			search.tied_at = NAN;
 	});
 	if (!present)
 		return;
@@ -512,6 +527,7 @@ void search_layer(Graph &graph, const SearchQuery &query, LayerSearch &search, c
 	run_beam(graph, query, search, found);
 	search.stretch = {};
 	search.screen_margin = 0;
+	search.tie_width = 0;
 }
 
 /* Goes on where search_layer or the last continue_layer stopped, with the best

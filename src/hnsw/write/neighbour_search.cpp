@@ -129,6 +129,23 @@ uint32 NeighbourSearch::search_ground(FoundNode **found)
 	return entry == kNoNode ? 0 : search_level(entry, found);
 }
 
+/* A search meets many times more nodes than it returns, so only the first are sorted. Twins may call for more. */
+uint32 NeighbourSearch::keep_nearest(ArenaVector<FoundNode> &met, FoundNode **found)
+{
+	ArenaVector<FoundNode> nodes;
+	nodes.init(memory(), candidates_);
+	for (uint32 i = 0, sorted = 0; i < met.size() && nodes.size() < candidates_; i++) {
+		if (i == sorted) {
+			sorted = std::min(2 * sorted + candidates_, met.size());
+			std::partial_sort(met.begin() + i, met.begin() + sorted, met.end(),
+							  [](const FoundNode &a, const FoundNode &b) { return nearer(a, b); });
+		}
+		add_distinct(nodes, met[i]);
+	}
+	*found = nodes.begin();
+	return nodes.size();
+}
+
 /* Of nodes met by their codes, those nearest by these, with their exact values. */
 uint32 NeighbourSearch::load_nearest(ArenaVector<MetNode> &met, FoundNode **found)
 {

@@ -189,8 +189,16 @@ private:
 		memcpy(copy, value, bytes);
 		return {distance, id, header.row_count, {copy, header.norm}, bytes};
 	}
+	/* Whether a full beam of exact distances has no place for a node. The first ones stay anyway, because twins in the
+	 * beam will give way to them. */
+	bool is_spare(float distance, uint32 kept) const
+	{
+		return distance >= search_.beam.threshold() && kept >= 2 * candidates_ && met_deleted_ == 0 && !search_.coded &&
+			   !search_.keep_discarded;
+	}
 	template <class F> bool visit_on_pages(uint32 id, F f);
 	void add_distinct(ArenaVector<FoundNode> &nodes, const FoundNode &node);
+	uint32 keep_nearest(ArenaVector<FoundNode> &met, FoundNode **found);
 	uint32 load_nearest(ArenaVector<MetNode> &met, FoundNode **found);
 	template <class Graph> uint32 search_from(Graph &graph, const uint32 *entries, uint32 count, FoundNode **found);
 	template <class Graph, class F> void collect_nodes(Graph &graph, const uint32 *entries, uint32 count, F f);
@@ -275,15 +283,10 @@ uint32 NeighbourSearch::search_from(Graph &graph, const uint32 *entries, uint32 
 	ArenaVector<FoundNode> nodes;
 	nodes.init(memory(), ef * 2);
 	collect_nodes(graph, entries, count, [&](uint32 id, const NodeHeader &header, float distance, const void *value) {
-		nodes.push_back(copy_node(id, header, distance, value));
+		if (!is_spare(distance, nodes.size()))
+			nodes.push_back(copy_node(id, header, distance, value));
 	});
-	std::sort(nodes.begin(), nodes.end(), nearer);
-	ArenaVector<FoundNode> distinct;
-	distinct.init(memory(), ef);
-	for (uint32 i = 0; i < nodes.size() && distinct.size() < ef; i++)
-		add_distinct(distinct, nodes[i]);
-	*found = distinct.begin();
-	return distinct.size();
+	return keep_nearest(nodes, found);
 }
 
 } /* namespace vecext::hnsw */
