@@ -39,7 +39,7 @@ pending_scanned() {
 	sql "SET enable_sort = off; EXPLAIN ANALYZE SELECT id FROM items ORDER BY v $operator new_value(1) LIMIT 10" |
 		sed -n 's/^ *Pending Rows Scanned: //p'
 }
-for name in rounded coded halves; do
+for name in rounded coded halves bits; do
 	layout $name
 	hnsw_table 1000 "pending_limit = 100000"
 	sql -c "CREATE INDEX items_note ON items (note)" "$often"
@@ -57,6 +57,19 @@ for name in rounded coded halves; do
 	is "$(copies_found)" 250 "$name: the rest is found after the first and some others are gone"
 	hnsw_clean "$name, with equal rows"
 done
+
+# By inner product, a search for a short vector does not find its node.
+layout product
+hnsw_table 1000 "pending_limit = 100000"
+add_short_rows="INSERT INTO items (id, seed, v) SELECT nextval('item_ids'), 0, new_value(1) * array_fill(i % 4 * 0.01, '{96}')::vector
+	FROM generate_series(1, 640) AS i; SELECT hnsw_merge('items_v')"
+sql "$add_short_rows" >/dev/null
+at_most "$(nodes)" 1100 "by inner product, zero vectors and short ones share nodes"
+hnsw_clean "by inner product, with equal rows" items_v 1
+sql -c "$add_short_rows" -c "DELETE FROM items WHERE seed = 0" -c "VACUUM items" -c "$add_short_rows" \
+	-c "TRUNCATE items" "$add_short_rows" >/dev/null
+is "$(sql "SELECT rows FROM hnsw_stats('items_v')")" 640 "a session does not use the nodes that VACUUM or TRUNCATE has removed"
+hnsw_clean "by inner product, after TRUNCATE"
 
 # ---- WAL ----
 

@@ -125,7 +125,7 @@ bool EdgeWriter::replace_edge(const FoundNode &from, const ProjectedValue &proje
 }
 
 /* Whether one of the nodes that `id` leads to, but `beside`, leads back. Most do: a
- * quick test for an edge from somewhere else. */
+ * quick test for an edge from somewhere else. A twin in a chain is no such way, because only its head leads to it. */
 bool EdgeWriter::is_led_back_to(uint32 id, uint32 beside)
 {
 	uint32 ids[LayerSearch::kMaxSlots];
@@ -133,7 +133,9 @@ bool EdgeWriter::is_led_back_to(uint32 id, uint32 beside)
 	bool led = false;
 	for (uint32 j = 0; j < count && !led; j++)
 		if (ids[j] != kNoNode && ids[j] != beside)
-			graph().visit(ids[j], [&](ConstNodeRecord record) { led = find_edge(record, id) >= 0; });
+			graph().visit(ids[j], [&](ConstNodeRecord record) {
+				led = record.header().slots_used > kEdgesOfTwin && find_edge(record, id) >= 0;
+			});
 	return led;
 }
 

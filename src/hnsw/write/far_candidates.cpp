@@ -27,6 +27,25 @@ uint32 record_below(PageGraph &graph, uint32 id, int level)
 	return kNoNode;
 }
 
+constexpr size_t kComparedPairs = 6;
+
+/* How many pairs of the last candidates lie so many times nearer to each other than the first does to the point. */
+size_t count_close_pairs(const NeighbourSearch &search, std::span<const FoundNode> found, float times)
+{
+	if (found.size() < kFewestToJudge)
+		return 0;
+	const GraphDistance &distance = search.distance();
+	const auto gap = [&](const Value &a, const Value &b) {
+		return distance.metric() == Metric::kInnerProduct ? 2 * distance(a, b) - distance(a, a) - distance(b, b)
+														  : distance(a, b);
+	};
+	const float nearest = gap(search.value(), found[0].value);
+	size_t close = 0;
+	for (size_t i = found.size() - kComparedPairs; i < found.size(); i++)
+		close += gap(found[i - 1].value, found[i].value) * times < nearest;
+	return close;
+}
+
 } /* namespace */
 
 bool is_one_sided(const NeighbourSearch &search, std::span<const FoundNode> found)
@@ -36,20 +55,15 @@ bool is_one_sided(const NeighbourSearch &search, std::span<const FoundNode> foun
 
 bool is_outlier(const NeighbourSearch &search, std::span<const FoundNode> found)
 {
-	constexpr size_t kCompared = 6;
 	constexpr float kMuchNearer = 2;
-	if (found.size() < kFewestToJudge)
-		return false;
-	const GraphDistance &distance = search.distance();
-	const auto gap = [&](const Value &a, const Value &b) {
-		return distance.metric() == Metric::kInnerProduct ? 2 * distance(a, b) - distance(a, a) - distance(b, b)
-														  : distance(a, b);
-	};
-	const float nearest = gap(search.value(), found[0].value);
-	size_t close = 0;
-	for (size_t i = found.size() - kCompared; i < found.size(); i++)
-		close += gap(found[i - 1].value, found[i].value) * kMuchNearer < nearest;
-	return close >= 2;
+	return count_close_pairs(search, found, kMuchNearer) >= 2;
+}
+
+uint32 fewest_edges(const NeighbourSearch &search, std::span<const FoundNode> found)
+{
+	return count_close_pairs(search, found, 1) >= kComparedPairs / 2
+			   ? std::min<uint32>(kFewestToJudge, search.neighbours_at_first(0))
+			   : 0;
 }
 
 std::span<FoundNode> search_from_top(NeighbourSearch &search, int level)

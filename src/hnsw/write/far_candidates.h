@@ -16,6 +16,10 @@ bool is_one_sided(const NeighbourSearch &search, std::span<const FoundNode> foun
 /* Whether the candidates lie much nearer to each other than any of them does to the point. */
 bool is_outlier(const NeighbourSearch &search, std::span<const FoundNode> found);
 
+/* How many edges the point needs on level 0, whatever the heuristic chooses. A point that lies apart from all its
+ * candidates needs several, because no later node will choose it. Others need none. */
+uint32 fewest_edges(const NeighbourSearch &search, std::span<const FoundNode> found);
+
 /* Searches a level from the entry point. The result is empty if the graph has no such level. */
 std::span<FoundNode> search_from_top(NeighbourSearch &search, int level);
 

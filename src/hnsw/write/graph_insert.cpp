@@ -7,6 +7,7 @@
 #include "hnsw/copy/refresh.h"
 #include "hnsw/pages/value_pages.h"
 #include "hnsw/write/far_candidates.h"
+#include "hnsw/write/recent_values.h"
 #include "hnsw/write/twins.h"
 #include "pg/injection.h"
 
@@ -57,10 +58,9 @@ void search_levels(Insertion &insertion)
 	}
 }
 
-void find_near_nodes(Insertion &insertion, const Shortlist *shortlist, Precision precision)
+void search_all_levels(Insertion &insertion, const Shortlist *shortlist)
 {
 	NeighbourSearch &search = insertion.search();
-	search.begin(insertion.value, precision);
 	std::ranges::fill(insertion.near, LevelNodes{});
 	LevelNodes &ground = insertion.near[0];
 	if (shortlist != nullptr && insertion.linked >= 0)
@@ -69,6 +69,17 @@ void find_near_nodes(Insertion &insertion, const Shortlist *shortlist, Precision
 	if (!insertion.shortlisted && search.is_rough())
 		ground.met = search.search_ground(&ground.nodes);
 	search_levels(insertion);
+}
+
+/* The search must have begun at the row's value. */
+void find_near_nodes(Insertion &insertion, const Shortlist *shortlist)
+{
+	NeighbourSearch &search = insertion.search();
+	search_all_levels(insertion, shortlist);
+	if (!search.is_too_rough(search.value(), {insertion.near[0].nodes, insertion.near[0].met}))
+		return;
+	search.begin(insertion.value, Precision::kExact);
+	search_all_levels(insertion, shortlist);
 }
 
 /* A node with the row's value, or kNoNode. A deleted one has no rows, and takes none. */
@@ -117,9 +128,11 @@ void add_far_candidates(Insertion &insertion, int level)
 void choose_neighbours(Insertion &insertion)
 {
 	for (int level = insertion.linked; level >= 0; level--) {
-		add_far_candidates(insertion, level);
 		LevelNodes &near = insertion.near[level];
-		near.chosen = insertion.search().choose_neighbours(near.nodes, near.met, level, kNoNode);
+		const uint32 fewest =
+			level == 0 && !insertion.shortlisted ? fewest_edges(insertion.search(), {near.nodes, near.met}) : 0;
+		add_far_candidates(insertion, level);
+		near.chosen = std::max(insertion.search().choose_neighbours(near.nodes, near.met, level, kNoNode), fewest);
 		/* For the edges in both directions. */
 		for (FoundNode &node : std::span(near.nodes, near.chosen))
 			node.projection = insertion.search().project(node).projection;
@@ -246,10 +259,13 @@ InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue 
 	const bool empty = state.entry_point == kNoNode;
 	const int linked = empty ? -1 : Min(level, static_cast<int>(state.entry_level));
 	Insertion insertion = {writer, row, value, source, state, level, linked, {}, false, kNoNode};
-	find_near_nodes(insertion, shortlist, Precision::kRough);
-	if (writer.search().is_too_rough(writer.search().value(), {insertion.near[0].nodes, insertion.near[0].met}))
-		find_near_nodes(insertion, shortlist, Precision::kExact);
-	if (const uint32 head = equal_node(insertion); head != kNoNode) {
+	writer.search().begin(value, Precision::kRough);
+	uint32 head = empty ? kNoNode : remembered_node(writer.search(), value);
+	if (head == kNoNode || level > 0)
+		find_near_nodes(insertion, shortlist);
+	if (head == kNoNode)
+		head = equal_node(insertion);
+	if (head != kNoNode) {
 		if (join_twins(writer.search(), head, row, source))
 			return {Inserted::kIntoNode, kNoNode};
 		/* Other twins get all their edges. Otherwise the graph would lose its higher levels with the heads. */
@@ -263,6 +279,8 @@ InsertedRow insert_row(EdgeWriter &writer, const RowId &row, const IndexedValue 
 	const uint32 highest = place_node(insertion, stored);
 	if (empty || level > static_cast<int>(state.entry_level))
 		set_entry_point(writer.graph().index(), highest, level);
+	if (head == kNoNode)
+		remember_node(writer.search(), value, insertion.node);
 	if (writer.search().is_rough()) /* helpers that begin after this row must find it in the copy */
 		refresh_copy(writer.graph());
 	return {Inserted::kAsNode, insertion.node};

@@ -32,8 +32,11 @@ void make_shortlist(NeighbourSearch &search, const PendingEntry &entry, Shortlis
 		return;
 	if (met == search.candidates())
 		shortlist->reach = nodes[met - 1].distance;
+	const uint32 fewest = fewest_edges(search, {nodes, met});
 	const std::span<FoundNode> all = widen_if_one_sided(search, 0, {nodes, met});
 	const uint32 chosen = search.choose_neighbours(all.data(), all.size(), 0, kNoNode);
+	if (chosen < fewest) /* the merge would drop the spare edges */
+		return;
 	for (uint32 i = 0; i < all.size() && shortlist->count < Shortlist::kMostFound; i++)
 		if (i < chosen || search.has_same_value(all[i]))
 			shortlist->add(all[i].id);
