@@ -72,6 +72,29 @@ SELECT keeps_recall('groups in order, ' || name, 'TABLE member LIMIT ' || rows,
 FROM (VALUES ('merged', 4000, 0.92, 'm = 16', true), ('merged in bulk', 8400, 0.94, 'pending_limit = 10000', true),
 	('in a plain build', 4000, 0.92, 'layout = plain', false)) t (name, rows, least_recall, options, by_inserts);
 
+-- Every second row is a near copy of one vector. The queries are the other rows that lie nearest to it.
+DO 'BEGIN PERFORM setseed(0.3); END';
+CREATE TABLE crowd AS WITH original AS (SELECT noise(0.4) AS v)
+SELECT id, CASE WHEN id % 2 = 0 THEN v + noise(0.002) ELSE noise(1) END AS v FROM original, generate_series(1, 1600) id;
+SELECT keeps_recall('rows beside near copies, ' || options, 'TABLE crowd',
+	'SELECT v FROM item WHERE id % 2 = 1 ORDER BY v <-> (SELECT v FROM item WHERE id = 2) LIMIT 60', 'l2', 1, 0.96, options, true)
+FROM unnest(ARRAY['m = 16', 'exact = heap', 'layout = inline', 'layout = plain']) options;
+
+SELECT keeps_recall('queries unlike the rows, exact = heap', $$SELECT i, '[0]' || subvector(noise(1), 2, 127) FROM generate_series(1, 1600) i$$,
+	$$SELECT '[120]' || subvector(noise(1), 2, 127) FROM generate_series(1, 20)$$, 'cosine', 10, 0.96, 'exact = heap');
+
+DO 'BEGIN PERFORM setseed(0.4); END';
+SET hnsw.ef_search = 5;
+SELECT keeps_recall('inserted rows that lie a little apart',
+	$$SELECT id, CASE WHEN id % 25 = 0 THEN noise(1) ELSE noise(1) + array_fill(0.2, '{128}')::vector END FROM generate_series(1, 2500) id$$,
+	'SELECT v FROM item WHERE id % 25 = 0', 'cosine', 1, 0.8, by_inserts => true);
+RESET hnsw.ef_search;
+
+CREATE TABLE halfway AS WITH step AS (SELECT generate_series(1, 20) AS id, noise(0.1) AS s)
+SELECT step.id, v + s AS v, v + s + s AS q FROM crowd, step WHERE crowd.id = 2;
+SELECT keeps_recall('equal rows in front of near copies',
+	'TABLE crowd UNION ALL SELECT -id, v FROM halfway, generate_series(1, 10)', 'SELECT q FROM halfway', 'l2', 20, 0.95);
+
 CREATE TABLE trail AS SELECT (sum(noise(1)) OVER (ORDER BY i))::vector(128) AS v FROM generate_series(1, 1000) i;
 CREATE INDEX trail_v ON trail USING hnsw (v vector_l2_ops) WITH (layout = plain);
 SELECT cmp_ok(average_degree::numeric, '<', 6.0, 'points along a trail are no hubs') FROM hnsw_stats('trail_v');

@@ -46,6 +46,13 @@ inline bool has_fine_codes(const IndexHandle &handle, const SearchQuery &query)
 		   query.examples == nullptr;
 }
 
+/* The same for an index whose values only the table has. Measuring a tight group would cost too many reads there. */
+inline bool has_only_fine_codes(const IndexHandle &handle, const SearchQuery &query)
+{
+	return handle.format.exact_in_heap() && handle.format.value_bytes >= handle.format.dims / 2 &&
+		   query.examples == nullptr;
+}
+
 /* Of the nodes that a search has kept. */
 struct KeptNodes {
 	float near;  /* the distance of one of the first */
@@ -56,13 +63,19 @@ struct KeptNodes {
 /* Nodes that are nearly equally far steer a search poorly, so it keeps more of them the second time. */
 constexpr uint32 kTightGroupWidening = 3;
 
-/* Nodes that lie near each other, however far from the query, can fill a search in no useful order. Then this
- * makes the next search measure all that may belong there, and returns true. Call it only with has_fine_codes():
- * coarser codes would repeat too many searches. */
+/* Nodes that lie near each other, however far from the query, can fill a search in no useful order. Ask only with fine
+ * codes: coarser ones would repeat too many searches. */
+inline bool is_tight_group(const KeptNodes &kept, const NodeEstimator &estimator)
+{
+	constexpr float kErrorsApart = 2;
+	return kept.last - kept.near < kErrorsApart * kept.error && !estimator.is_blurred(kept.last);
+}
+
+/* If they are a tight group, this makes the next search measure all that may belong to it, and returns true. */
 inline bool measure_tight_group(const KeptNodes &kept, NodeEstimator *estimator)
 {
-	constexpr float kErrorsApart = 2, kErrorsMeasured = 8;
-	if (!(kept.last - kept.near < kErrorsApart * kept.error) || estimator->is_blurred(kept.last))
+	constexpr float kErrorsMeasured = 8;
+	if (!is_tight_group(kept, *estimator))
 		return false;
 	estimator->blurred_from = std::numeric_limits<float>::lowest();
 	estimator->blurred_to = std::max(estimator->blurred_to, kept.last + kErrorsMeasured * kept.error);

@@ -11,11 +11,18 @@ namespace vecext::hnsw {
 
 namespace {
 
+/* The share by which their distances from a query differ. */
+constexpr float kWidthOfNearCopies = 0.002F;
+
 struct PageWalk {
 	IndexSearch *search;
 	ArenaVector<uint64> known;
 	bool screens;    /* the beam passes over far nodes (LayerSearch::screen_margin) */
 	float error = 0; /* of the estimates by codes of edges, on average */
+	/* Near copies seldom lead to the rows beside them. So a search that is repeated for a tight group also starts from
+	 * a node outside it, and holds the group back as ties (LayerSearch::tie_width). */
+	uint32 outside = kNoNode;
+	float tie_width = 0;
 };
 
 bool search_layer_from(void *state, const uint32 *entries, uint32 count)
@@ -26,6 +33,12 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 	bool arrived = false;
 	const auto collect = collect_rows(search, walk.known);
 	search->found.dead.clear();
+	const uint32 both[] = {entries[0], walk.outside};
+	if (walk.outside != kNoNode) {
+		entries = both;
+		count = std::size(both);
+	}
+	search->layer.tie_width = walk.tie_width;
 	stretch_beam(search->layer, search->query, search->progress);
 	search_layer(search->reader.graph, search->query.core, search->layer, entries, count,
 				 beam_width(search->query, search->progress, count) * search->progress.widening,
@@ -41,20 +54,78 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 	return arrived;
 }
 
-/* If the beam has ended in a tight group, this makes the next search measure it. It reorders the rows. */
-bool blur_unordered_beam(IndexSearch *search, std::span<FoundRow> rows)
+uint32 nearest_node_beyond(std::span<const FoundRow> rows, float distance)
 {
+	const FoundRow *nearest = nullptr;
+	for (const FoundRow &row : rows)
+		if (row.bound > distance && (nearest == nullptr || row.distance < nearest->distance))
+			nearest = &row;
+	return nearest != nullptr ? nearest->node : kNoNode;
+}
+
+/* Rows with equal distances share a rank. Returns the last row if there are fewer ranks. */
+const FoundRow *row_at_rank(std::span<const FoundRow> rows, size_t rank)
+{
+	const FoundRow *best[kLeastRank + 1] = {rows.data()};
+	size_t count = 1;
+	for (const FoundRow &row : rows) {
+		if (count == rank && row.distance >= best[count - 1]->distance)
+			continue;
+		const FoundRow **place = std::ranges::lower_bound(best, best + count, row.distance, {}, &FoundRow::distance);
+		if (place != best + count && (*place)->distance == row.distance)
+			continue;
+		std::copy_backward(place, best + count, best + count + 1);
+		*place = &row;
+		count = std::min(count + 1, rank);
+	}
+	return best[count - 1];
+}
+
+/* If the beam has ended in a tight group, this prepares the next search for it. */
+bool prepare_for_tight_group(PageWalk &walk, std::span<const FoundRow> rows)
+{
+	IndexSearch *search = walk.search;
 	const size_t rank = Min(kLeastRank, search->layer.beam.size() / 8);
 	if (rank == 0 || rows.size() < rank)
 		return false;
-	const auto near = rows.begin() + static_cast<ptrdiff_t>(rank) - 1;
-	std::ranges::partial_sort(rows, near + 1, {}, &FoundRow::distance);
+	const FoundRow *near = row_at_rank(rows, rank);
 	const float error = (near->distance - near->bound) / kNodeCodeDeviations;
 	/* Behind many dead nodes, the first rows lie at the end of any beam. */
 	ArenaVector<float> &dead = search->found.dead;
 	std::ranges::sort(dead);
 	const float distance = dead.size() < rank ? near->distance : std::min(near->distance, dead[rank - 1]);
-	return measure_tight_group({distance, search->layer.beam.threshold(), error}, &search->query.core.estimator);
+	const KeptNodes kept = {distance, search->layer.beam.threshold(), error};
+	if (!is_tight_group(kept, search->query.core.estimator))
+		return false;
+	/* The table is too slow to steer a search. A wider beam is cheap only beside many reads from it. */
+	const auto is_read = [&](const FoundRow &row) { return row.bound < near->distance; };
+	if (!search->reader.handle->format.exact_in_heap())
+		measure_tight_group(kept, &search->query.core.estimator);
+	else if (std::ranges::count_if(rows, is_read) / 2 < search->layer.beam.size())
+		return false;
+	walk.outside = nearest_node_beyond(rows, kept.last + kNodeCodeDeviations * error);
+	walk.tie_width = error;
+	return true;
+}
+
+/* Where rows have exact distances, near copies show as many rows that are almost equally far, with a gap around them.
+ * The rows must be in the order in which they were found. */
+bool ends_in_near_copies(const IndexSearch &search, std::span<const FoundRow> rows)
+{
+	constexpr float kRounding = 0.001F, kWidthsOfGroup = 2, kWidthsOfGap = 8;
+	const LayerSearch &layer = search.layer;
+	const SearchQuery &query = search.query.core;
+	if (query.by_codes() || query.examples != nullptr || rows.empty())
+		return false;
+	const float last = layer.coded ? rows.back().distance : layer.beam.threshold();
+	const float width = kWidthOfNearCopies * std::abs(last);
+	size_t inside = 0, behind = 0;
+	for (const FoundRow &row : rows) {
+		const float offset = std::abs(row.distance - last);
+		inside += offset < width && offset > kRounding * width;
+		behind += offset < kWidthsOfGap * width && offset > kWidthsOfGroup * width;
+	}
+	return 2 * inside > std::max(layer.beam.size(), kLeastRank) && 4 * behind <= inside;
 }
 
 /* Whether estimates erred by far more than the measured rows differ. That happens if most of the query points in a
@@ -92,19 +163,35 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 	/* A wider beam adds only the rows at its edge, which tell nothing of the nearest. */
 	if (progress.beams++ > 0)
 		return;
-	const std::span<FoundRow> found(rows.begin() + known, rows.end());
-	if (is_fine && blur_unordered_beam(search, found)) {
-		progress.widening = kTightGroupWidening;
-	} else if (edge_codes_are_blind(walk, found)) {
-		progress.ignores_edge_codes = true;
-		search->layer.coded = false;
-	} else {
+	const auto found = [&] { return std::span(rows.begin() + known, rows.end()); };
+	const auto repeat = [&] {
+		progress.tuples_visited = 0;
+		rows.resize(known);
+		walk.screens = false;
+		search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, &walk);
+	};
+	if (is_fine || has_only_fine_codes(*search->reader.handle, search->query.core)) {
+		if (prepare_for_tight_group(walk, found())) {
+			progress.widening = kTightGroupWidening;
+			repeat();
+		}
 		return;
 	}
-	progress.tuples_visited = 0;
-	rows.resize(known);
-	walk.screens = false;
-	search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, &walk);
+	/* A coded search that ends among near copies has measured no node outside them. */
+	if (search->layer.coded && (ends_in_near_copies(*search, found()) || edge_codes_are_blind(walk, found()))) {
+		progress.ignores_edge_codes = true;
+		search->layer.coded = false;
+		repeat();
+	}
+	if (!search->layer.coded && ends_in_near_copies(*search, found())) {
+		const float last = search->layer.beam.threshold();
+		walk.tie_width = kWidthOfNearCopies * std::abs(last);
+		walk.outside = nearest_node_beyond(found(), last + 2 * walk.tie_width);
+		if (walk.outside == kNoNode)
+			return;
+		progress.widening = kTightGroupWidening;
+		repeat();
+	}
 }
 
 void continue_on_pages(IndexSearch *search)
