@@ -128,8 +128,11 @@ class Life:
         self.delete(np.flatnonzero(self.is_live)[: self.is_live.sum() // 4])
 
     def delete_region(self) -> None:
-        self.disturbed = self.sample(self.is_live & ~self.vectors.is_outlier, 2)
-        self.delete(np.argsort(self.distances(self.values[self.disturbed]), kind="stable")[:, :150].ravel())
+        """Queries go all over both regions. At the two centres alone, they would all hit or miss the same rows."""
+        centres = self.sample(self.is_live & ~self.vectors.is_outlier, 2)
+        regions = np.argsort(self.distances(self.values[centres]), kind="stable")[:, :150]
+        self.disturbed = regions[:, ::8].ravel()
+        self.delete(regions.ravel())
 
     def vacuum(self) -> None:
         self.run("VACUUM (ANALYZE) items")

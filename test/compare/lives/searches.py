@@ -8,8 +8,9 @@ import numpy as np
 from life import Life
 
 DEFAULT_RECALL = 0.95
-# The mean of a sample may lie so many standard errors below the recall that is promised.
-CHANCE = 2
+# The mean of a sample may lie so many standard errors below the recall that is promised. A life draws about
+# thirty samples, so two errors would fail half of the lives that just meet their target.
+CHANCE = 3
 LEAST_OF_WORST_TWENTIETH = 0.5
 # One query in fifty may be poor, so two poor ones in a small sample prove nothing.
 FEWEST_WORST = 5
@@ -23,6 +24,11 @@ class Figure:
     name: str
     value: float
     least: float
+
+
+def lowers_effort(life: Life) -> bool:
+    """Such a target promises only a mean. Even a fresh build then misses the limits for single queries."""
+    return 0 < life.target <= DEFAULT_RECALL
 
 
 def answers(
@@ -60,7 +66,8 @@ def recall(life: Life, name: str, queries: np.ndarray, k: int = 10, where: Filte
         least = (life.target or DEFAULT_RECALL) - CHANCE * recalls.std() / np.sqrt(len(recalls))
         worst = recalls[: max(len(recalls) // 20, FEWEST_WORST)].mean()
         yield Figure(f"{name}, LIMIT {k}, {way}: mean recall", recalls.mean(), least)
-        yield Figure(f"{name}, LIMIT {k}, {way}: worst twentieth", worst, LEAST_OF_WORST_TWENTIETH)
+        if not lowers_effort(life):
+            yield Figure(f"{name}, LIMIT {k}, {way}: worst twentieth", worst, LEAST_OF_WORST_TWENTIETH)
 
 
 def find_themselves(life: Life, name: str, ids: np.ndarray, least: float) -> Iterator[Figure]:
@@ -102,7 +109,11 @@ def figures_of_stage(life: Life) -> Iterator[Figure]:
         yield from recall(life, "queries unlike the rows", unlike_rows(few))
     if len(life.disturbed):
         yield from recall(life, "queries near changed rows", near_disturbance(life, few))
+    if lowers_effort(life):
+        life.run("RESET hnsw.target_recall")
     is_outlier = life.vectors.is_outlier
     yield from find_themselves(life, "rows", life.sample(life.is_live & ~is_outlier, 200), LEAST_FOUND_ROWS)
     if len(outliers := life.sample(life.is_live & is_outlier, 100)) >= 30:
         yield from find_themselves(life, "outliers", outliers, LEAST_FOUND_OUTLIERS)
+    if lowers_effort(life):
+        life.run(f"SET hnsw.target_recall = {life.target}")
