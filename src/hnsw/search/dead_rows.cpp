@@ -4,9 +4,11 @@
 #include "hnsw/search/dead_rows.h"
 
 extern "C" {
+#include "access/tableam.h"
 #include "access/xlog.h"
 }
 
+#include "pg/injection.h"
 #include "pg/snapshot_age.h"
 
 namespace vecext::hnsw {
@@ -21,12 +23,12 @@ bool may_mark_rows(Relation index)
 		   !pg::snapshots_expire();
 }
 
-/* Whether a page is as the search may have read it. The same row id at the same place
+/* Whether a page is as it was when the row was found dead. The same row id at the same place
  * does not tell: VACUUM may have removed it and a new row have come to both. Hints of
  * others may give the page a new LSN under the same share lock. */
 bool is_unchanged(Buffer buffer, XLogRecPtr begun)
 {
-	return begun != InvalidXLogRecPtr && BufferGetLSNAtomic(buffer) <= begun;
+	return BufferGetLSNAtomic(buffer) <= begun;
 }
 
 void kill_node_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr begun)
@@ -62,13 +64,18 @@ void kill_pending_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr
 
 } /* namespace */
 
-XLogRecPtr position_for_marks(Relation index)
+/* The WAL's position must be taken before the row is found dead. That takes a spinlock of the whole server, and most
+ * searches meet no dead row. So it is taken here, and the table is asked again. */
+void kill_row(const IndexReader &reader, const candidates::Table &table, const FoundRow &row)
 {
-	return may_mark_rows(index) ? GetXLogInsertRecPtr() : InvalidXLogRecPtr;
-}
-
-void kill_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr begun)
-{
+	if (!may_mark_rows(reader.index))
+		return;
+	const XLogRecPtr begun = GetXLogInsertRecPtr();
+	ItemPointerData tid = tid_of(row.row);
+	bool is_dead = false;
+	if (table_index_fetch_tuple_check(table.relation, &tid, table.snapshot, &is_dead) || !is_dead)
+		return;
+	PAUSE_POINT("found dead");
 	if (row.node == kNoNode)
 		kill_pending_row(reader, row, begun);
 	else

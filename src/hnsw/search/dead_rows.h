@@ -8,10 +8,7 @@
 
 namespace vecext::hnsw {
 
-/* To be taken before a search reads anything. Invalid where no row may be marked. */
-XLogRecPtr position_for_marks(Relation index);
-
-/* Marks the row unless its page has changed since `begun`. */
-void kill_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr begun);
+/* Marks a row that the caller has found dead in `table`, unless its page changes meanwhile. */
+void kill_row(const IndexReader &reader, const candidates::Table &table, const FoundRow &row);
 
 } /* namespace vecext::hnsw */

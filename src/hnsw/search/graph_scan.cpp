@@ -45,8 +45,7 @@ float narrow_deviations(const IndexSearch &search, const ScanRequest &wants)
 class GraphScan final : public candidates::CandidateSource {
 public:
 	GraphScan(IndexSearch *search, const ScanRequest &request)
-		: search_(search), wants_(search->progress.wants), found_(search->found),
-		  begun_at_(position_for_marks(search->reader.index))
+		: search_(search), wants_(search->progress.wants), found_(search->found)
 	{
 		search->progress = {.wants = request, .least_ef = search->aim.least_ef, .looked = request.ef};
 		/* A beam is twice as wide as k, so a few dead rows need no second one. */
@@ -123,7 +122,7 @@ public:
 	{
 		const FoundRow &row = found_.rows[candidate.entry];
 		if (verdict == candidates::Verdict::kDead && search_->reader.ignore_killed)
-			kill_row(search_->reader, row, begun_at_);
+			kill_row(search_->reader, *search_->table, row);
 		else if (verdict == candidates::Verdict::kPasses && row.node != kNoNode)
 			search_->sample.met.add(row.node);
 	}
@@ -340,7 +339,6 @@ private:
 	ScanRequest &wants_;
 	FoundRows &found_;
 	CopyWalk copy_;
-	XLogRecPtr begun_at_; /* see position_for_marks() */
 	bool has_begun_ = false;
 	uint32 best_pending_;       /* the first batch has the pending rows that are among so many nearest */
 	bool lacks_pending_ = true; /* there may be others */
