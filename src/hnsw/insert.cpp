@@ -12,9 +12,9 @@ extern "C" {
 }
 
 #include "hnsw/copy/refresh.h"
-#include "hnsw/write/bulk_merge.h"
 #include "hnsw/write/graph_insert.h"
 #include "hnsw/write/merge.h"
+#include "hnsw/write/pace.h"
 #include "pages/merge_worker.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
@@ -22,17 +22,6 @@ extern "C" {
 namespace vecext::hnsw {
 
 namespace {
-
-/* Beyond this many times the limit, rows are inserted no faster than they are merged:
- * searches look through all that wait. */
-constexpr uint64 kHardCapFactor = 32;
-constexpr uint64 kRowsPerInserter = 16;
-
-uint64 count_pending(Relation index)
-{
-	const MetaPage meta = read_meta(index);
-	return pending_rows(index, meta.state, meta.format);
-}
 
 /* A row enters the graph itself: classical insertion. While VACUUM has the graph the row
  * waits among the pending ones, not its transaction. So it does while a packed copy is built. */
@@ -73,39 +62,6 @@ bool is_early(const MetaPage &meta, uint64 pending)
 	return waits_for_codes(meta, pending) || (waits_for_codes(meta, 0) && pending % step != 0);
 }
 
-/* Until fewer rows are pending than our own made it, or it is our turn to merge some. Who
- * waited for the lock itself could run into lock_timeout, or wait for VACUUM. A bulk merge shows no progress for
- * seconds, so it only slows inserts down, until twice the `most` rows wait. */
-void keep_pace(Relation index, uint64 pending, uint64 most)
-{
-	constexpr long kNapMilliseconds = 5;
-	while (!ConditionalLockPage(index, kGraphLock, ExclusiveLock)) {
-		if (vacuum_goes_on(index))
-			return;
-		if (pending < 2 * most && bulk_merge_goes_on(index)) {
-			if (pending % kRowsPerInserter == 0)
-				nap(kNapMilliseconds);
-			return;
-		}
-		nap(kNapMilliseconds);
-		if (count_pending(index) < pending)
-			return;
-	}
-	merge_pending_locked(index, kRowsPerInserter);
-	UnlockPage(index, kGraphLock, ExclusiveLock);
-}
-
-/* Pending rows hold their vectors, and the file keeps that room. In an index without vectors it would be most
- * of the file, so there the default lets only a share of the graph wait. */
-uint64 most_pending(Relation index, const MetaPage &meta)
-{
-	constexpr uint64 kNodesPerPendingRow = 16;
-	const uint64 limit = option_pending_limit(index, meta.format.pending_bits != 0);
-	if (!meta.format.exact_in_heap() || options_of(index).pending_limit != kPendingLimitAuto)
-		return limit * kHardCapFactor;
-	return Min(Max(meta.state.node_count / kNodesPerPendingRow, 2 * limit), limit * kHardCapFactor);
-}
-
 /* Called with the number of pending rows after each append. */
 void merge_when_due(Relation index, const MetaPage &meta, uint64 pending, uint64 limit)
 {
@@ -115,8 +71,7 @@ void merge_when_due(Relation index, const MetaPage &meta, uint64 pending, uint64
 		merge_pending(index, PG_UINT64_MAX);
 		return;
 	}
-	if (const uint64 most = most_pending(index, meta); pending >= most)
-		keep_pace(index, pending, most);
+	keep_pace(index, meta, pending);
 	/* Ask at the limit, and again now and then should nobody have come. */
 	const uint64 step = Max(limit / 4, UINT64CONST(1));
 	if ((pending - limit) % step == 0 || waits_for_codes(meta, 1))

@@ -15,6 +15,7 @@ extern "C" {
 #include "hnsw/pages/pending.h"
 #include "hnsw/write/merge.h"
 #include "hnsw/write/merge_helpers.h"
+#include "hnsw/write/pace.h"
 #include "pages/inspect.h"
 #include "vecext/quantizer.h"
 
@@ -60,6 +61,7 @@ bool merge_for_a_while(Relation index)
 		keep_helpers();
 	const TimestampTz until = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerTransaction);
 	const uint64 merged = merge_pending_locked(index, PG_UINT64_MAX, until, Bulk::kGivingWay);
+	make_way_if_starved(index);
 	UnlockPage(index, kGraphLock, ExclusiveLock);
 	return merged > 0 && is_merge_due(index);
 }
@@ -67,8 +69,7 @@ bool merge_for_a_while(Relation index)
 /* Merges and builds take turns. With a copy, the worker merges only what is due. */
 bool work_for_a_while(Relation index)
 {
-	const MetaPage meta = read_meta(index);
-	want_copy_for_changes(index, pending_rows(index, meta.state, meta.format));
+	want_copy_for_changes(index, count_pending(index));
 	const CopyState copy = find_entry(index).state();
 	const bool merges = (copy < CopyState::kWanted || is_merge_due(index)) && merge_for_a_while(index);
 	if (!merges)

@@ -10,12 +10,17 @@ extern "C" {
 
 namespace vecext::pages {
 
+bool is_held_by_another(Relation index, BlockNumber lock)
+{
+	if (!ConditionalLockPage(index, lock, ShareLock))
+		return true;
+	UnlockPage(index, lock, ShareLock);
+	return false;
+}
+
 bool vacuum_goes_on(Relation index)
 {
-	if (!ConditionalLockPage(index, kVacuumLock, ShareLock))
-		return true;
-	UnlockPage(index, kVacuumLock, ShareLock);
-	return false;
+	return is_held_by_another(index, kVacuumLock);
 }
 
 bool lock_writer_unless_vacuum(Relation index)

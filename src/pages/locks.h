@@ -14,6 +14,9 @@ namespace vecext::pages {
 
 constexpr BlockNumber kWriterLock = 0, kWorkerLock = 1, kVacuumLock = 2;
 
+/* Whether another session holds the lock exclusively. It does not wait. */
+bool is_held_by_another(Relation index, BlockNumber lock);
+
 /* Whether VACUUM is at work on the index. That can take hours, and it merges pending
  * rows itself. Ask before you wait for kWriterLock. */
 bool vacuum_goes_on(Relation index);

@@ -3,6 +3,9 @@
  */
 #include "pages/merge_launcher.h"
 
+#include <algorithm>
+#include <span>
+
 extern "C" {
 #include "pgstat.h"
 #include "postmaster/bgworker.h"
@@ -26,13 +29,9 @@ namespace vecext::pages {
 namespace {
 
 constexpr int kMaxRequests = 1024;
-constexpr int kMaxDatabases = 64;
+constexpr int kMaxWorkers = 64;
 /* The launcher looks for itself now and then, should a wake-up be lost. */
 constexpr long kNapMilliseconds = 10000;
-
-struct MergeRequest {
-	Oid database, index;
-};
 
 struct MergeRequests {
 	slock_t mutex;
@@ -50,9 +49,9 @@ void forget_launcher(int, Datum)
 	SpinLockRelease(&shared->mutex);
 }
 
-/* A worker of the launcher's, by database. */
+/* A worker of the launcher's. */
 struct RunningWorker {
-	Oid database;
+	MergeRequest first;
 	BackgroundWorkerHandle *handle;
 };
 
@@ -71,18 +70,24 @@ void reap(RunningWorker *workers, int *count)
 	*count = running;
 }
 
-/* A request of a database without a worker; its database is InvalidOid if there is
- * none. */
-MergeRequest request_to_serve(const RunningWorker *workers, int count)
+bool is_same_index(const MergeRequest &a, const MergeRequest &b)
 {
+	return a.database == b.database && a.index == b.index;
+}
+
+/* The first request that gets a new worker. Its database is InvalidOid if there is none. */
+MergeRequest request_to_serve(std::span<const RunningWorker> workers)
+{
+	const bool has_room = std::ssize(workers) < max_worker_processes / 4;
 	MergeRequest found = {InvalidOid, InvalidOid};
 	SpinLockAcquire(&shared->mutex);
 	for (int i = 0; i < shared->count && found.database == InvalidOid; i++) {
-		bool served = false;
-		for (int w = 0; w < count; w++)
-			served = served || workers[w].database == shared->requests[i].database;
-		if (!served)
-			found = shared->requests[i];
+		const MergeRequest &request = shared->requests[i];
+		const auto will_serve = [&](const RunningWorker &worker) {
+			return has_room ? is_same_index(worker.first, request) : worker.first.database == request.database;
+		};
+		if (request.is_urgent || std::ranges::none_of(workers, will_serve))
+			found = request;
 	}
 	SpinLockRelease(&shared->mutex);
 	return found;
@@ -99,7 +104,7 @@ void forget_request(const MergeRequest &request)
 {
 	SpinLockAcquire(&shared->mutex);
 	for (int i = shared->count - 1; i >= 0; i--)
-		if (shared->requests[i].database == request.database && shared->requests[i].index == request.index)
+		if (is_same_index(shared->requests[i], request))
 			remove_request(i);
 	SpinLockRelease(&shared->mutex);
 }
@@ -109,15 +114,15 @@ void forget_request(const MergeRequest &request)
 void serve(RunningWorker *workers, int *count)
 {
 	reap(workers, count);
-	while (*count < kMaxDatabases) {
-		const MergeRequest request = request_to_serve(workers, *count);
+	while (*count < kMaxWorkers) {
+		const MergeRequest request = request_to_serve({workers, workers + *count});
 		if (request.database == InvalidOid)
 			return;
-		BackgroundWorkerHandle *handle = start_database_worker(request.database, request.index, MyProcPid);
+		BackgroundWorkerHandle *handle = start_database_worker(request, MyProcPid);
 		if (handle == nullptr)
 			return; /* no worker slot is free: the next nap tries again */
 		forget_request(request);
-		workers[(*count)++] = {request.database, handle};
+		workers[(*count)++] = {request, handle};
 	}
 }
 
@@ -167,14 +172,16 @@ bool merge_launcher_runs()
 	return runs;
 }
 
-void request_merge_from_launcher(Oid database, Oid index)
+void request_merge_from_launcher(const MergeRequest &request)
 {
 	SpinLockAcquire(&shared->mutex);
-	bool known = false;
-	for (int i = 0; i < shared->count && !known; i++)
-		known = shared->requests[i].database == database && shared->requests[i].index == index;
-	if (!known && shared->count < kMaxRequests)
-		shared->requests[shared->count++] = {database, index};
+	int place = 0;
+	while (place < shared->count && !is_same_index(shared->requests[place], request))
+		place++;
+	if (place < shared->count)
+		shared->requests[place].is_urgent |= request.is_urgent;
+	else if (place < kMaxRequests)
+		shared->requests[shared->count++] = request;
 	PGPROC *launcher = shared->launcher;
 	SpinLockRelease(&shared->mutex);
 	if (launcher != nullptr)
@@ -188,7 +195,7 @@ Oid take_merge_request(Oid database)
 	Oid index = InvalidOid;
 	SpinLockAcquire(&shared->mutex);
 	for (int i = 0; i < shared->count && index == InvalidOid; i++)
-		if (shared->requests[i].database == database) {
+		if (shared->requests[i].database == database && !shared->requests[i].is_urgent) {
 			index = shared->requests[i].index;
 			remove_request(i);
 		}
@@ -207,7 +214,7 @@ void vecext_merge_launcher_main(Datum)
 	SpinLockAcquire(&shared->mutex);
 	shared->launcher = MyProc;
 	SpinLockRelease(&shared->mutex);
-	RunningWorker workers[kMaxDatabases];
+	RunningWorker workers[kMaxWorkers];
 	int count = 0;
 	request_visits_everywhere();
 	for (;;) {

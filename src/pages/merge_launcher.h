@@ -3,9 +3,9 @@
  *
  * With shared_preload_libraries = 'vecext' a launcher runs from server start. An
  * inserter that takes an index past its pending_limit leaves a request in shared
- * memory and wakes it; the launcher keeps one dynamic worker per database that
- * has requests, which serves them one after the other and ends. So the number of
- * workers is bounded by the number of databases, not of indexes.
+ * memory and wakes it; the launcher starts dynamic workers, which serve the requests of
+ * their database one after the other and end. Each database with requests gets one. It
+ * gets more for its other indexes, until workers fill a quarter of max_worker_processes.
  *
  * The launcher returns after every crash, so it also has placed indexes loaded (placed_files.h).
  *
@@ -19,6 +19,11 @@
 
 namespace vecext::pages {
 
+struct MergeRequest {
+	Oid database, index;
+	bool is_urgent = false; /* it gets a new worker, which keeps normal priority */
+};
+
 /* In _PG_init: registers the launcher when preloading. */
 void define_merge_launcher();
 
@@ -30,10 +35,10 @@ void attach_launcher_memory();
 bool merge_launcher_runs();
 
 /* Leaves a request for the launcher; a repeated one counts once. */
-void request_merge_from_launcher(Oid database, Oid index);
+void request_merge_from_launcher(const MergeRequest &request);
 
 /* For a worker: takes a request of its database off the table; InvalidOid when
- * there is none left. */
+ * there is none left that is not urgent. */
 Oid take_merge_request(Oid database);
 
 } /* namespace vecext::pages */

@@ -4,6 +4,7 @@
 #include "pages/merge_worker.h"
 
 #include <algorithm>
+#include <ctime>
 #include <span>
 
 #include "vecext/platform.h"
@@ -36,24 +37,27 @@ PGDLLEXPORT void vecext_merge_worker_main(Datum argument);
 }
 
 #include "pages/locks.h"
-#include "pages/merge_launcher.h"
 
 namespace vecext::pages {
 
 namespace {
 
-/* How long the one worker of a database stays with an index while others wait. */
+/* How long a worker stays with an index while others wait. */
 constexpr int kMillisecondsPerTurn = 1000;
 
 /* A worker's, so that searches and inserts go first: a tenth of the share of others. */
 constexpr int kNiceness = 10;
 
-/* What a worker is told, in bgw_extra. */
-struct WorkerOrder {
-	Oid database;
-	Oid index; /* the first; then what the launcher has requests for */
-};
-static_assert(sizeof(WorkerOrder) <= BGW_EXTRALEN);
+static_assert(sizeof(MergeRequest) <= BGW_EXTRALEN, "a worker gets its first request there");
+
+/* This process, if it is a merge worker. */
+struct {
+	bool is_nice, has_lowered, wants_successor;
+	/* What is_worker_starved() last found, and when. */
+	bool is_starved;
+	TimestampTz looked_at;
+	std::clock_t cpu_used;
+} this_worker;
 
 const IndexMethod *methods[2];
 size_t method_count;
@@ -115,7 +119,7 @@ bool merge_some(Oid relid)
 	return more;
 }
 
-bool start_worker(const WorkerOrder &order, pid_t notify, BackgroundWorkerHandle **handle)
+bool start_worker(const MergeRequest &order, pid_t notify, BackgroundWorkerHandle **handle)
 {
 	BackgroundWorker worker = database_worker("vecext merge worker", "vecext_merge_worker_main", order.database);
 	worker.bgw_notify_pid = notify;
@@ -123,7 +127,59 @@ bool start_worker(const WorkerOrder &order, pid_t notify, BackgroundWorkerHandle
 	return !IsBinaryUpgrade && RegisterDynamicBackgroundWorker(&worker, handle);
 }
 
+bool send_request(const MergeRequest &request)
+{
+	if (!merge_launcher_runs())
+		return start_worker(request, 0, nullptr);
+	request_merge_from_launcher(request);
+	return true;
+}
+
+/* Merges an index for one turn. Returns the index for the next, or InvalidOid if the worker is to end. */
+Oid take_merge_turn(Oid index)
+{
+	const TimestampTz end = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerTurn);
+	do {
+		leave_claimed_database();
+		CHECK_FOR_INTERRUPTS();
+		if (!PostmasterIsAlive())
+			proc_exit(1); /* no server starts on these files while one of us is there */
+		if (this_worker.is_nice && !this_worker.has_lowered)
+			this_worker.has_lowered = lower_own_priority();
+		const bool more = merge_some(index);
+		if (this_worker.wants_successor && send_request({MyDatabaseId, index, true}))
+			return InvalidOid;
+		if (!more)
+			return take_merge_request(MyDatabaseId);
+	} while (GetCurrentTimestamp() < end);
+	const Oid next = take_merge_request(MyDatabaseId);
+	if (next == InvalidOid || next == index)
+		return index;
+	request_merge_from_launcher({MyDatabaseId, index});
+	return next;
+}
+
 } /* namespace */
+
+bool is_worker_starved()
+{
+	constexpr int kMillisecondsPerLook = 1000;
+	const TimestampTz now = GetCurrentTimestamp();
+	if (this_worker.is_nice && TimestampDifferenceExceeds(this_worker.looked_at, now, kMillisecondsPerLook)) {
+		static_assert(CLOCKS_PER_SEC == USECS_PER_SEC);
+		const std::clock_t cpu_used = std::clock();
+		this_worker.is_starved = cpu_used - this_worker.cpu_used < (now - this_worker.looked_at) / 4;
+		this_worker.cpu_used = cpu_used;
+		this_worker.looked_at = now;
+	}
+	return this_worker.is_starved;
+}
+
+bool ask_for_successor()
+{
+	this_worker.wants_successor = merge_launcher_runs() || free_worker_slots() > 0;
+	return this_worker.wants_successor;
+}
 
 bool lower_own_priority()
 {
@@ -163,10 +219,10 @@ void register_merges(const IndexMethod &method)
 	methods[method_count++] = &method;
 }
 
-BackgroundWorkerHandle *start_database_worker(Oid database, Oid index, pid_t notify)
+BackgroundWorkerHandle *start_database_worker(const MergeRequest &request, pid_t notify)
 {
 	BackgroundWorkerHandle *handle = nullptr;
-	return start_worker({database, index}, notify, &handle) ? handle : nullptr;
+	return start_worker(request, notify, &handle) ? handle : nullptr;
 }
 
 bool database_is_claimed()
@@ -212,10 +268,7 @@ void ask_for_merge(Relation index)
 	if (!ConditionalLockPage(index, kWorkerLock, ExclusiveLock))
 		return;
 	UnlockPage(index, kWorkerLock, ExclusiveLock);
-	if (merge_launcher_runs())
-		request_merge_from_launcher(MyDatabaseId, RelationGetRelid(index));
-	else
-		start_worker({MyDatabaseId, RelationGetRelid(index)}, 0, nullptr);
+	send_request({MyDatabaseId, RelationGetRelid(index)});
 }
 
 } /* namespace vecext::pages */
@@ -223,28 +276,17 @@ void ask_for_merge(Relation index)
 void vecext_merge_worker_main(Datum)
 {
 	using namespace vecext::pages;
-	WorkerOrder order;
+	MergeRequest order = {};
 	memcpy(&order, MyBgworkerEntry->bgw_extra, sizeof order);
 	pqsignal(SIGTERM, die);
 	pqsignal(SIGHUP, SIG_IGN);
 	BackgroundWorkerUnblockSignals();
-	bool lowered = lower_own_priority();
 	BackgroundWorkerInitializeConnectionByOid(order.database, InvalidOid, 0);
 	/* A crash repeats a merge that was not flushed: nothing is lost by not waiting. */
 	SetConfigOption("synchronous_commit", "off", PGC_USERSET, PGC_S_SESSION);
-	for (Oid index = order.index; index != InvalidOid; index = take_merge_request(order.database)) {
-		const TimestampTz end = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerTurn);
-		bool more;
-		do {
-			leave_claimed_database();
-			CHECK_FOR_INTERRUPTS();
-			if (!PostmasterIsAlive())
-				proc_exit(1); /* no server starts on these files while one of us is there */
-			lowered = lowered || lower_own_priority();
-			more = merge_some(index);
-		} while (more && (!merge_launcher_runs() || GetCurrentTimestamp() < end));
-		if (more)
-			request_merge_from_launcher(order.database, index);
-	}
+	this_worker.is_nice = !order.is_urgent;
+	this_worker.looked_at = GetCurrentTimestamp();
+	for (Oid index = order.index; index != InvalidOid;)
+		index = take_merge_turn(index);
 	proc_exit(0);
 }

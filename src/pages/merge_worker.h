@@ -2,7 +2,7 @@
  * merge_worker.h: merging the pending segment in the background.
  *
  * The inserter that takes an index past its pending_limit asks for a merge. Where
- * the library is preloaded, the launcher (merge_launcher.h) has it done by the
+ * the library is preloaded, the launcher (merge_launcher.h) has it done by a
  * worker of the database; else the inserter starts a dynamic background worker for
  * the index. Workers merge in short transactions until the segment is below half
  * the limit, and end. They leave an index to VACUUM, and a database to whoever waits
@@ -20,6 +20,7 @@ extern "C" {
 }
 
 #include "pages/index_method.h"
+#include "pages/merge_launcher.h"
 
 namespace vecext::pages {
 
@@ -50,8 +51,15 @@ int free_worker_slots();
 /* Lets searches and inserts go before this process. False if it is to be tried again later. */
 bool lower_own_priority();
 
+/* Whether this is a merge worker with low priority that has lately got less than a quarter of a processor. */
+bool is_worker_starved();
+
+/* A process cannot raise its priority again. So the worker ends after this transaction, and one with normal priority
+ * takes its place. False if there is no slot for that one. */
+bool ask_for_successor();
+
 /* Starts a worker that merges an index and then serves the requests of its database;
  * null when there is no room for one. `notify` is told when it starts and ends. */
-BackgroundWorkerHandle *start_database_worker(Oid database, Oid index, pid_t notify);
+BackgroundWorkerHandle *start_database_worker(const MergeRequest &request, pid_t notify);
 
 } /* namespace vecext::pages */

@@ -104,7 +104,9 @@ void take_turn(Relation index, CopyState state)
 	InvalidateCatalogSnapshot();
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw copy build", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
+	LockPage(index, kProgressLock, ExclusiveLock);
 	work_on_copy(index, state);
+	UnlockPage(index, kProgressLock, ExclusiveLock);
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);
 	UnlockPage(index, kGraphLock, ExclusiveLock);

@@ -15,6 +15,7 @@ extern "C" {
 #include "hnsw/copy/follower.h"
 #include "hnsw/copy/refresh.h"
 #include "pages/merge_worker.h"
+#include "pg/injection.h"
 
 namespace vecext::hnsw {
 
@@ -136,9 +137,11 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 		return;
 	CopyEntry &entry = *ref.entry;
 	(used_copy ? entry.copy_searches : entry.page_searches)++;
+	const uint32 now = now_in_seconds();
+	if (entry.searched_at != now)
+		entry.searched_at = now;
 	if (!used_copy && way != GraphWay::kBehind && !wants_copy)
 		return;
-	const uint32 now = now_in_seconds();
 	if (entry.last_used != now || entry.keep != keep) {
 		entry.last_used = now;
 		entry.keep = keep;
@@ -155,6 +158,13 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 		ask_for_follower(index, entry);
 	if (merges)
 		pages::ask_for_merge(index);
+}
+
+bool is_being_searched(Relation index)
+{
+	const EntryRef ref = find_entry(index);
+	const uint32 searched_at = ref.entry != nullptr ? ref.entry->searched_at.load() : 0;
+	return now_in_seconds() - searched_at <= TEST_SETTING("searched_seconds", 2);
 }
 
 bool merges_early(Relation index, uint64 pending)

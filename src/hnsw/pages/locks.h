@@ -9,7 +9,8 @@
  *   2. kVacuumLock   VACUUM; others only test it, by vacuum_goes_on()
  *   3. kGraphLock    exclusive: the one writer of the graph, which is a merge, a direct
  *                    insertion or VACUUM, or whoever builds or refreshes a packed copy; shared: hnsw_check()
- *      kBulkMergeLock  a bulk merge, under kGraphLock; others only test it, by bulk_merge_goes_on()
+ *      kProgressLock   any merge, or a turn of a copy's build, under kGraphLock; inserts only test it
+ *      kBulkMergeLock  a bulk merge, under both; inserts only test it
  *
  * Buffer content locks. A scan holds one at a time.
  *
@@ -33,7 +34,7 @@
 namespace vecext::hnsw {
 
 constexpr BlockNumber kGraphLock = pages::kWriterLock;
-constexpr BlockNumber kBulkMergeLock = 3;
+constexpr BlockNumber kBulkMergeLock = 3, kProgressLock = 4;
 using pages::kVacuumLock;
 using pages::nap;
 using pages::vacuum_goes_on;

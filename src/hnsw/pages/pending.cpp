@@ -193,6 +193,12 @@ uint64 pending_rows(Relation index, const IndexState &state, const IndexFormat &
 	return end > state.pending_head_number ? end - state.pending_head_number : 0;
 }
 
+uint64 count_pending(Relation index)
+{
+	const MetaPage meta = read_meta(index);
+	return pending_rows(index, meta.state, meta.format);
+}
+
 namespace {
 
 /* ---- search ---- */

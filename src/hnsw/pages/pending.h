@@ -27,6 +27,7 @@ uint64 append_pending(Relation index, const IndexHandle *handle, const RowId &ro
 
 /* Rows pending, as the chain's ends say (dead and merged ones included). */
 uint64 pending_rows(Relation index, const IndexState &state, const IndexFormat &format);
+uint64 count_pending(Relation index);
 
 /* A pending row whose exact distance is known. */
 struct PendingResult {

@@ -195,12 +195,4 @@ bool merge_in_bulk(Merge &merge, bool gives_way)
 	return true;
 }
 
-bool bulk_merge_goes_on(Relation index)
-{
-	if (!ConditionalLockPage(index, kBulkMergeLock, ShareLock))
-		return true;
-	UnlockPage(index, kBulkMergeLock, ShareLock);
-	return false;
-}
-
 } /* namespace vecext::hnsw */

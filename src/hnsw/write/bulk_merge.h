@@ -17,7 +17,4 @@ namespace vecext::hnsw {
 /* The caller holds kGraphLock, and sets the limits of `merge` afterwards. False if the backlog does not suit. */
 bool merge_in_bulk(Merge &merge, bool gives_way);
 
-/* Whether a bulk merge is at work. The chain gets no shorter for seconds then. */
-bool bulk_merge_goes_on(Relation index);
-
 } /* namespace vecext::hnsw */

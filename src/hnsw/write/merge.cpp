@@ -3,6 +3,7 @@
  */
 #include <algorithm>
 #include <bit>
+#include <utility>
 
 #include "hnsw/write/merge.h"
 
@@ -31,6 +32,8 @@ constexpr uint32 kPendingRowsForCentre = 10000;
 /* Entries that are not waited beyond, in units of kFewestRowsToLearnFrom: of rows that
  * die as fast as they come there may never be enough, and scans read all entries. */
 constexpr uint64 kMostAwaited = 8;
+
+constexpr uint64 kRowsPerLookAtCopy = 256;
 
 void add_counts(Relation index, uint64 nodes)
 {
@@ -166,6 +169,19 @@ void end_lookahead(const Merge &merge)
 									 merge.merged, merge.lookahead->shortlisted())));
 }
 
+/* A long merge can outgrow the copy, and nobody else can build one while it holds the graph. Without a copy, a row
+ * costs three times as much. Returns after how many rows to look again: late after a build, in case copies keep
+ * being dropped. */
+uint64 renew_copy(Merge &merge)
+{
+	constexpr uint64 kNodesPerRow = 16;
+	add_counts(merge.index, std::exchange(merge.new_nodes, 0));
+	if (!want_copy_for_changes(merge.index, count_pending(merge.index)))
+		return kRowsPerLookAtCopy;
+	build_copy(merge.index, LOG);
+	return Max(kRowsPerLookAtCopy, read_meta(merge.index).state.node_count / kNodesPerRow);
+}
+
 uint64 merge_in_context(Relation index, const MergeLimits &limits, MemoryContext context)
 {
 	MetaPage meta = read_meta(index);
@@ -199,9 +215,14 @@ uint64 merge_in_context(Relation index, const MergeLimits &limits, MemoryContext
 		merge->writer.search().count_deleted();
 		begin_lookahead(*merge, meta.state.pending_head);
 	}
+	/* Other merges are short, or are part of a repair. */
+	uint64 next_look = limits.bulk == Bulk::kYes ? kRowsPerLookAtCopy : PG_UINT64_MAX;
 	while (meta.state.pending_head_number < end && merge->merged < limits.max_rows &&
-		   merge_page(*merge, meta.state.pending_head))
+		   merge_page(*merge, meta.state.pending_head)) {
+		if (merge->merged >= next_look)
+			next_look = merge->merged + renew_copy(*merge);
 		meta = read_meta(index);
+	}
 	/* Behind a page with rows that have to wait none can leave the chain, but rows can. */
 	while (merge->postponed && merge->page.next != InvalidBlockNumber && merge->page.header.first_number < end)
 		merge_page(*merge, merge->page.next);
@@ -214,7 +235,9 @@ uint64 merge_within(Relation index, const MergeLimits &limits)
 {
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw merge", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
+	LockPage(index, kProgressLock, ExclusiveLock);
 	const uint64 merged = merge_in_context(index, limits, context);
+	UnlockPage(index, kProgressLock, ExclusiveLock);
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);
 	return merged;
@@ -261,8 +284,7 @@ void merge_during_repair(Relation index)
 
 uint64 merge_pending(Relation index, uint64 max_rows, TimestampTz until)
 {
-	const MetaPage meta = read_meta(index);
-	if (want_copy_for_changes(index, pending_rows(index, meta.state, meta.format)))
+	if (want_copy_for_changes(index, count_pending(index)))
 		build_copy(index, LOG);
 	pages::lock_writer_after_vacuum(index, ExclusiveLock);
 	const bool called = call_helpers(index);

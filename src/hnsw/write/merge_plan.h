@@ -10,7 +10,7 @@
 
 namespace vecext::hnsw {
 
-/* Tells a background merge to end early, because somebody waits for its index or its database. */
+/* Tells a background merge to end early, because somebody waits for its index, its graph or its database. */
 class GivingWay {
 public:
 	/* With a null index, it is never time. */

@@ -1,0 +1,100 @@
+/*
+ * pace.cpp: see pace.h.
+ */
+#include "hnsw/write/pace.h"
+
+#include "hnsw/copy/use.h"
+#include "hnsw/pages/pending.h"
+#include "hnsw/write/merge.h"
+#include "pages/merge_worker.h"
+#include "pg/injection.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+/* Beyond this many times the limit, rows are inserted no faster than they are merged. */
+constexpr uint64 kHardCapFactor = 32;
+
+/* Until fewer rows are pending than our own made it, or it is our turn to merge some. Who
+ * waited for the lock itself could run into lock_timeout, or wait for VACUUM. A bulk merge shows no progress for
+ * seconds, so it only slows inserts down, until twice the `most` rows wait. */
+void wait_at_cap(Relation index, uint64 pending, uint64 most)
+{
+	constexpr long kNapMilliseconds = 5;
+	while (!ConditionalLockPage(index, kGraphLock, ExclusiveLock)) {
+		if (vacuum_goes_on(index))
+			return;
+		if (pending < 2 * most && pages::is_held_by_another(index, kBulkMergeLock)) {
+			if (pending % kRowsPerInserter == 0)
+				nap(kNapMilliseconds);
+			return;
+		}
+		nap(kNapMilliseconds);
+		if (count_pending(index) < pending)
+			return;
+	}
+	merge_pending_locked(index, kRowsPerInserter);
+	UnlockPage(index, kGraphLock, ExclusiveLock);
+}
+
+/* Pending rows hold their vectors, and the file keeps that room. In an index without vectors it would be most
+ * of the file, so there the default lets only a share of the graph wait. */
+uint64 most_pending(Relation index, const MetaPage &meta)
+{
+	constexpr uint64 kNodesPerPendingRow = 16;
+	const uint64 limit = option_pending_limit(index, meta.format.pending_bits != 0);
+	if (!meta.format.exact_in_heap() || options_of(index).pending_limit != kPendingLimitAuto)
+		return limit * kHardCapFactor;
+	return Min(Max(meta.state.node_count / kNodesPerPendingRow, 2 * limit), limit * kHardCapFactor);
+}
+
+/* In milliseconds. A search takes about as long for 6,000 pending rows as for the graph. */
+double delay_of_row(Relation index, uint64 pending)
+{
+	constexpr double kLongestDelay = 5;
+	const uint64 undelayed = TEST_SETTING("undelayed_rows", 6144);
+	if (pending <= undelayed || options_of(index).pending_limit != kPendingLimitAuto || !is_being_searched(index))
+		return 0;
+	const double excess = Min(static_cast<double>(pending - undelayed) / static_cast<double>(undelayed), 1.0);
+	return kLongestDelay * excess * excess;
+}
+
+/* Delays add up until they are worth a sleep. Sleeping helps only while somebody merges, or builds the copy that
+ * merges use. VACUUM and hnsw_check() can hold the graph for hours without doing either. */
+void spend_delay(Relation index, double milliseconds)
+{
+	constexpr long kMillisecondsAtOnce = 10;
+	static double owed;
+	owed += milliseconds;
+	if (owed < kMillisecondsAtOnce)
+		return;
+	owed -= kMillisecondsAtOnce;
+	if (ConditionalLockPage(index, kGraphLock, ExclusiveLock)) {
+		merge_pending_locked(index, PG_UINT64_MAX,
+							 TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsAtOnce));
+		UnlockPage(index, kGraphLock, ExclusiveLock);
+	} else if (pages::is_held_by_another(index, kProgressLock)) {
+		nap(kMillisecondsAtOnce);
+	}
+}
+
+} /* namespace */
+
+void keep_pace(Relation index, const MetaPage &meta, uint64 pending)
+{
+	if (const uint64 most = most_pending(index, meta); pending >= most)
+		wait_at_cap(index, pending, most);
+	spend_delay(index, delay_of_row(index, pending));
+}
+
+bool make_way_if_starved(Relation index)
+{
+	LOCKTAG tag;
+	SET_LOCKTAG_PAGE(tag, MyDatabaseId, RelationGetRelid(index), kGraphLock);
+	return pages::is_worker_starved() &&
+		   (delay_of_row(index, count_pending(index)) > 0 || LockHasWaiters(&tag, ExclusiveLock, false)) &&
+		   pages::ask_for_successor();
+}
+
+} /* namespace vecext::hnsw */
