@@ -66,18 +66,28 @@ bool merge_for_a_while(Relation index)
 	return merged > 0 && is_merge_due(index);
 }
 
-/* Merges and builds take turns. With a copy, the worker merges only what is due. */
+bool build_for_a_while(Relation index)
+{
+	pgstat_report_activity(STATE_RUNNING, "building the packed copy of an hnsw index");
+	const bool more = build_copy_for_a_while(index, LOG);
+	make_way_if_starved(index);
+	return more;
+}
+
+/* Merges and builds take turns, unless the merge would use the copy. With a copy, the worker merges only what is due. */
 bool work_for_a_while(Relation index)
 {
-	want_copy_for_changes(index, count_pending(index));
+	const bool builds_first = want_copy_for_changes(index, count_pending(index));
 	const CopyState copy = find_entry(index).state();
-	const bool merges = (copy < CopyState::kWanted || is_merge_due(index)) && merge_for_a_while(index);
+	const bool is_due = copy < CopyState::kWanted || is_merge_due(index);
+	if (is_due && builds_first && build_for_a_while(index))
+		return true;
+	const bool merges = is_due && merge_for_a_while(index);
 	if (!merges)
 		dismiss_helpers();
 	if (copy < CopyState::kWanted || copy == CopyState::kReady)
 		return merges;
-	pgstat_report_activity(STATE_RUNNING, "building the packed copy of an hnsw index");
-	return build_copy_for_a_while(index, LOG) || merges;
+	return build_for_a_while(index) || merges;
 }
 
 } /* namespace */

@@ -260,9 +260,8 @@ void scan_block(const CodeQuery &query, const uint64_t *codes, const float *add,
 		out[j] = add[j] + scale[j] * (query.step * static_cast<float>(sums[j]) + query.offset);
 }
 
-int64_t scan_row(const CodeQuery &query, const uint8_t *code) noexcept
+template <int planes> int64_t count_row(const CodeQuery &query, const uint8_t *code)
 {
-	const int planes = query.query_bits;
 	const uint32_t words = query.padded / 64;
 	int64_t sum = 0;
 	for (int c = 0; c < query.bits; c++)
@@ -271,11 +270,24 @@ int64_t scan_row(const CodeQuery &query, const uint8_t *code) noexcept
 			__builtin_memcpy(&word, code, sizeof word);
 			const uint64_t *plane = query.planes + planes * w;
 			int64_t counted = -(_mm_popcnt_u64(word & plane[planes - 1]) << (planes - 1));
+#pragma GCC unroll 6
 			for (int b = 0; b < planes - 1; b++)
 				counted += _mm_popcnt_u64(word & plane[b]) << b;
 			sum += counted * (1 << c);
 		}
 	return sum;
+}
+
+int64_t scan_row(const CodeQuery &query, const uint8_t *code) noexcept
+{
+	switch (query.query_bits) {
+	case 5:
+		return count_row<5>(query, code);
+	case 6:
+		return count_row<6>(query, code);
+	default:
+		return count_row<7>(query, code);
+	}
 }
 
 } /* namespace */

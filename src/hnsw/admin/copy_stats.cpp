@@ -9,6 +9,7 @@ extern "C" {
 }
 
 #include "hnsw/copy/build.h"
+#include "hnsw/copy/search_counts.h"
 #include "hnsw/copy/shared_copy.h"
 #include "hnsw/pages/options.h"
 #include "pages/inspect.h"
@@ -42,7 +43,7 @@ HeapTuple copy_stats(Relation index, TupleDesc columns)
 		CStringGetTextDatum(reason != nullptr ? reason : ""),
 		UInt64GetDatum(bytes),
 		UInt64GetDatum(huge_bytes),
-		UInt64GetDatum(ref.entry != nullptr ? ref.entry->copy_searches.load() : 0),
+		UInt64GetDatum(ref.entry != nullptr ? copy_searches_of(*ref.entry) : 0),
 		UInt64GetDatum(ref.entry != nullptr ? ref.entry->page_searches.load() : 0),
 	};
 	bool nulls[lengthof(values)] = {false, reason == nullptr};

@@ -14,6 +14,8 @@ extern "C" {
 #include "hnsw/copy/changes.h"
 #include "hnsw/copy/follower.h"
 #include "hnsw/copy/refresh.h"
+#include "hnsw/copy/search_counts.h"
+#include "hnsw/pages/seen_pages.h"
 #include "pages/merge_worker.h"
 #include "pg/injection.h"
 
@@ -28,6 +30,8 @@ constexpr uint32 kSecondsBetweenRequests = 2;
 /* The stamp catches a file that is another index's by now, and sessions with an older library. */
 bool has_current_stamp(Relation index, const CopyEntry &entry)
 {
+	if (has_meta_lsn(index, entry.stamp))
+		return true;
 	const Buffer buffer = ReadBuffer(index, kMetaBlock);
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
 	/* The metapage gets no hints, so a share lock keeps its LSN still. */
@@ -136,7 +140,10 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 	if (ref.entry == nullptr)
 		return;
 	CopyEntry &entry = *ref.entry;
-	(used_copy ? entry.copy_searches : entry.page_searches)++;
+	if (used_copy)
+		count_copy_search(entry);
+	else
+		entry.page_searches++;
 	const uint32 now = now_in_seconds();
 	if (entry.searched_at != now)
 		entry.searched_at = now;

@@ -12,6 +12,7 @@ extern "C" {
 }
 
 #include "hnsw/pages/index_handle.h"
+#include "hnsw/pages/seen_pages.h"
 #include "pg/injection.h"
 
 namespace vecext::hnsw {
@@ -109,9 +110,12 @@ Buffer lock_if_free(Relation index, BlockNumber block)
 
 MetaPage read_meta(Relation index)
 {
+	if (const MetaPage *seen = unchanged_meta(index))
+		return *seen;
 	Buffer buffer = ReadBuffer(index, kMetaBlock);
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
 	check_meta(index, BufferGetPage(buffer));
+	remember_meta(index, buffer);
 	const MetaPage meta = *meta_page(BufferGetPage(buffer));
 	UnlockReleaseBuffer(buffer);
 	return meta;

@@ -7,6 +7,7 @@
 
 #include "hnsw/pages/pending.h"
 
+#include "hnsw/pages/seen_pages.h"
 #include "hnsw/pages/value_pages.h"
 #include "pg/injection.h"
 
@@ -181,7 +182,7 @@ uint64 append_pending(Relation index, const IndexHandle *handle, const RowId &ro
 
 uint64 pending_rows(Relation index, const IndexState &state, const IndexFormat &)
 {
-	if (state.pending_tail == InvalidBlockNumber)
+	if (state.pending_tail == InvalidBlockNumber || is_chain_still_empty(index, state))
 		return 0;
 	Buffer buffer = ReadBuffer(index, state.pending_tail);
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
@@ -206,6 +207,13 @@ namespace {
 /* How many standard deviations an estimate is trusted to. A miss costs one result
  * out of place, not one lost: the row is found again once merged. */
 constexpr float kPendingCodeDeviations = 2.5f;
+
+/* A round ends at the last result, not far beyond it, so its bounds are wider. The first rows can afford most. */
+float deviations_in_rounds(uint32 rows_read)
+{
+	constexpr uint32 kFewRows = 1000;
+	return rows_read < kFewRows ? 4 : 2.75F;
+}
 
 bool less_distance(float a, float b)
 {
@@ -268,6 +276,7 @@ struct PendingScan {
 	bool ignore_killed = false;
 	bool use_codes = false;
 	bool only_best = false;
+	bool in_rounds = false;
 	bool at_once = false; /* rows are scored while the chain is walked */
 	bool prune = false;   /* by upper bounds: leave out what cannot be among the `wanted` best */
 	uint32 wanted = 0;
@@ -297,6 +306,7 @@ void collect_page(PendingScan &scan, Page page, BlockNumber block)
 		scan_code_rows(scan.query.code, reinterpret_cast<const uint8 *>(pending_entry(page, format, 0)),
 					   format.pending_entry_bytes, offsetof(PendingEntry, add), sizeof(PendingEntry), count,
 					   scan.estimates);
+	const float deviations = scan.in_rounds ? deviations_in_rounds(scan.candidates.size()) : kPendingCodeDeviations;
 	for (uint32 i = 0; i < count; i++) {
 		const PendingEntry *entry = pending_entry(page, format, i);
 		if (!is_searched(scan, entry))
@@ -305,11 +315,12 @@ void collect_page(PendingScan &scan, Page page, BlockNumber block)
 		float lower = -std::numeric_limits<float>::infinity();
 		if (use_codes) {
 			const float estimate = scan.base + scan.estimates[i];
-			const float width = kPendingCodeDeviations * entry->error * scan.projection_norm;
+			const float width = deviations * entry->error * scan.projection_norm;
 			lower = estimate - width;
 			if (scan.prune && lower > scan.upper_bounds.bound())
 				continue;
-			scan.upper_bounds.add(estimate + width);
+			if (scan.prune)
+				scan.upper_bounds.add(estimate + width);
 		}
 		scan.candidates.push_back({lower, entry->norm, entry->row, i, block, {entry->value_block, entry->value_item}});
 	}
@@ -343,6 +354,8 @@ bool read_page(PendingScan &scan, ExpectedPage *at)
 	if (found) {
 		*at = {page_opaque(page)->next, false, header->sequence + 1};
 		collect_page(scan, page, block);
+		if (header->count == 0 && at->block == InvalidBlockNumber)
+			remember_empty_tail(scan.graph.index(), buffer);
 	}
 	UnlockReleaseBuffer(buffer);
 	return found;
@@ -392,10 +405,9 @@ void score_page(PendingScan &scan, const PendingCandidate *candidates, uint32 co
 	scan.counters->exact_distances += count;
 }
 
-bool greater_bound(const PendingCandidate &a, const PendingCandidate &b)
-{
+constexpr auto greater_bound = [](const PendingCandidate &a, const PendingCandidate &b) {
 	return a.lower_bound > b.lower_bound;
-}
+};
 
 bool before_on_pages(const PendingCandidate &a, const PendingCandidate &b)
 {
@@ -418,24 +430,29 @@ void deliver(PendingSink &sink, const PendingCandidate &candidate, const Outcome
 	sink.best.add(distance);
 }
 
-/* In order of lower bounds, until no bound is below the `wanted`-th best. */
-void score_best(PendingScan &scan, PendingSink &sink)
+/* Scores and removes candidates in the order of their lower bounds, up to the horizon or the last of the sink's best.
+ * Returns the distance up to which none is left. */
+float score_best(PendingScan &scan, PendingSink &sink, float horizon)
 {
-	ArenaVector<PendingCandidate> &heap = scan.candidates;
-	std::make_heap(heap.begin(), heap.end(), greater_bound);
-	while (!heap.empty()) {
+	ArenaVector<PendingCandidate> &all = scan.candidates;
+	const float limit = std::min(horizon, sink.best.bound());
+	PendingCandidate *heap = std::partition(all.begin(), all.end(),
+											[limit](const PendingCandidate &row) { return row.lower_bound > limit; });
+	std::make_heap(heap, all.end(), greater_bound);
+	while (heap != all.end()) {
 		CHECK_FOR_INTERRUPTS();
-		std::pop_heap(heap.begin(), heap.end(), greater_bound);
-		const PendingCandidate candidate = heap.back();
-		heap.pop_back();
-		if (candidate.lower_bound > sink.best.bound())
-			break;
+		if (heap->lower_bound > sink.best.bound())
+			return sink.best.bound();
+		std::pop_heap(heap, all.end(), greater_bound);
+		const PendingCandidate candidate = all.back();
+		all.pop_back();
 		if (sink.filter != nullptr && !sink.filter->considers(sink.filter->state, candidate.row))
 			continue;
 		Outcome outcome;
 		score_page(scan, &candidate, 1, &outcome);
 		deliver(sink, candidate, outcome);
 	}
+	return limit;
 }
 
 /* All of them, page by page of their values. */
@@ -496,14 +513,15 @@ PendingScan *collect_pending(PageGraph &graph, const IndexState &state, const Se
 	auto *scan = new (arena.allocate<PendingScan>(1)) PendingScan{graph, query};
 	scan->ignore_killed = wants.ignore_killed;
 	scan->wanted = wants.best;
-	scan->only_best = wants.effort == PendingEffort::kBest;
+	scan->only_best = wants.effort != PendingEffort::kAll;
+	scan->in_rounds = wants.effort == PendingEffort::kInRounds;
 	scan->counters = counters;
 	scan->candidates.init(arena, 256);
-	if (state.pending_head == InvalidBlockNumber)
+	if (state.pending_head == InvalidBlockNumber || is_chain_still_empty(graph.index(), state))
 		return scan;
-	scan->use_codes = projection != nullptr && wants.effort == PendingEffort::kBest;
-	scan->prune = scan->use_codes && !wants.filtered;
-	scan->at_once = !scan->use_codes && !wants.filtered && scan->only_best;
+	scan->use_codes = projection != nullptr && scan->only_best;
+	scan->prune = scan->use_codes && !wants.filtered && !scan->in_rounds;
+	scan->at_once = !scan->use_codes && !wants.filtered && wants.effort == PendingEffort::kBest;
 	if (scan->at_once) {
 		scan->scored.init(arena, 64);
 		scan->scored_at_once = {&scan->scored, nullptr, {}, true, true};
@@ -531,9 +549,17 @@ bool score_pending(PendingScan *scan, const float *rivals, uint32 rival_count, A
 		if (scored.distance <= sink.best.bound())
 			results->push_back(scored);
 	if (scan->use_codes)
-		score_best(*scan, sink);
+		score_best(*scan, sink, std::numeric_limits<float>::infinity());
 	else
 		score_all(*scan, sink);
+	return sink.complete;
+}
+
+bool score_pending_round(PendingScan *scan, uint32 best, float *horizon, ArenaVector<PendingResult> *results)
+{
+	PendingSink sink = {results, nullptr, {}, false, true};
+	sink.best.init(pg::context_arena(CurrentMemoryContext), best);
+	*horizon = score_best(*scan, sink, *horizon);
 	return sink.complete;
 }
 

@@ -44,8 +44,9 @@ struct PendingScanCounters {
 };
 
 enum class PendingEffort {
-	kBest, /* with high probability the nearest ones, and some more */
-	kAll,  /* the exact distance of every entry */
+	kBest,     /* with high probability the nearest ones, and some more */
+	kAll,      /* the exact distance of every entry */
+	kInRounds, /* as kBest, but it keeps the bounds of all entries for score_pending_round() */
 };
 
 /* Which pending rows count. `considers` is asked before a row's value is read,
@@ -78,5 +79,9 @@ PendingScan *collect_pending(PageGraph &graph, const IndexState &state, const Se
  * was merged meanwhile: a search of the graph that begins now finds it. */
 bool score_pending(PendingScan *scan, const float *rivals, uint32 rival_count, ArenaVector<PendingResult> *results,
 				   const PendingFilter *filter = nullptr);
+
+/* Adds the rows that can lie within *horizon, and that no earlier round has added. If more than `best` do, it may leave
+ * the farther ones to the next round, and lowers *horizon to where they begin. Returns as score_pending() does. */
+bool score_pending_round(PendingScan *scan, uint32 best, float *horizon, ArenaVector<PendingResult> *results);
 
 } /* namespace vecext::hnsw */

@@ -13,15 +13,8 @@ template <class Unwanted> void drop_new_rows(FoundRows &found, Unwanted is_unwan
 					  found.rows.begin());
 }
 
-} /* namespace */
-
-bool add_pending(FoundRows &found, PendingScan *pending, const ArenaVector<float> &rivals,
-				 const ArenaVector<uint64> &known)
+void add_results(FoundRows &found, ArenaVector<PendingResult> &results, const ArenaVector<uint64> &known)
 {
-	const Arena arena = pg::context_arena(CurrentMemoryContext);
-	ArenaVector<PendingResult> results;
-	results.init(arena, 64);
-	const bool complete = score_pending(pending, rivals.begin(), rivals.size(), &results);
 	/* A merge between two pages of the chain can make it deliver a row twice. */
 	std::sort(results.begin(), results.end(),
 			  [](const PendingResult &a, const PendingResult &b) { return row_key(a.row) < row_key(b.row); });
@@ -45,6 +38,27 @@ bool add_pending(FoundRows &found, PendingScan *pending, const ArenaVector<float
 		found.pending_keys.push_back(key);
 	}
 	std::sort(found.pending_keys.begin(), found.pending_keys.end());
+}
+
+} /* namespace */
+
+bool add_pending(FoundRows &found, PendingScan *pending, const ArenaVector<float> &rivals,
+				 const ArenaVector<uint64> &known)
+{
+	ArenaVector<PendingResult> results;
+	results.init(pg::context_arena(CurrentMemoryContext), 64);
+	const bool complete = score_pending(pending, rivals.begin(), rivals.size(), &results);
+	add_results(found, results, known);
+	return complete;
+}
+
+bool add_pending_round(FoundRows &found, PendingScan *pending, uint32 best, float *horizon)
+{
+	ArenaVector<PendingResult> results;
+	results.init(pg::context_arena(CurrentMemoryContext), 0);
+	const bool complete = score_pending_round(pending, best, horizon, &results);
+	if (!results.empty())
+		add_results(found, results, known_rows(found));
 	return complete;
 }
 

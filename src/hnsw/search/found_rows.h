@@ -47,6 +47,9 @@ inline bool contains_key(const ArenaVector<uint64> &sorted_keys, uint64 key)
 bool add_pending(FoundRows &found, PendingScan *pending, const ArenaVector<float> &rivals,
 				 const ArenaVector<uint64> &known);
 
+/* The same by score_pending_round(), without the rows that were found before. */
+bool add_pending_round(FoundRows &found, PendingScan *pending, uint32 best, float *horizon);
+
 /* The sorted keys of the rows found so far, in the current context. */
 ArenaVector<uint64> known_rows(const FoundRows &found);
 

@@ -3,7 +3,8 @@
  * pages, and it alone falls back from the first to the second.
  *
  * Pending rows are read before the graph, so that none is missed that moves from one to the other meanwhile. They are
- * scored after it, because few of them can then be among the nearest.
+ * scored after it, because few of them can then be among the nearest. Beside a full copy, each round of the walk
+ * scores those that can lie within its horizon.
  */
 #include <cmath>
 
@@ -136,7 +137,9 @@ private:
 	void search_first()
 	{
 		const MetaPage &meta = search_->meta;
-		PendingScan *pending = read_pending(search_, meta.state, PendingEffort::kBest, best_pending_);
+		const bool expects_copy = search_->way == GraphWay::kCopy && wants_.iteration == IterativeScan::kOff;
+		PendingScan *pending = read_pending(
+			search_, meta.state, expects_copy ? PendingEffort::kInRounds : PendingEffort::kBest, best_pending_);
 		PAUSE_POINT("pending read");
 		lacks_pending_ = search_->pending_counters.entries > 0;
 		/* Pending rows may have moved into the graph since the metapage was read, even into an empty one. */
@@ -144,12 +147,27 @@ private:
 			walk_pages(search_, lacks_pending_ || meta.state.entry_point == kNoNode ? current_meta() : meta);
 		if (wants_.k == 0 && wants_.iteration == IterativeScan::kOff && search_->way != GraphWay::kCopy)
 			pass_dead_nodes();
-		if (!lacks_pending_ || add_pending(found_, pending, rivals_of_pending(), {}))
+		if (lacks_pending_ && expects_copy && search_->way == GraphWay::kCopy)
+			unscored_ = pending;
+		if (!lacks_pending_ ||
+			(unscored_ != nullptr ? score_round() : add_pending(found_, pending, rivals_of_pending(), {})))
 			return;
 		drop_graph_rows(found_);
+		if (std::exchange(unscored_, nullptr) != nullptr)
+			add_pending(found_, read_pending(search_, current_meta().state, PendingEffort::kBest, best_pending_), {},
+						known_rows(found_));
 		search_->progress.beams = 0;
 		if (!copy_.begin(search_))
 			walk_pages(search_, current_meta());
+	}
+
+	/* False if a pending row has moved into the graph behind the walk, and its value is gone. */
+	bool score_round()
+	{
+		if (unscored_ == nullptr)
+			return true;
+		scored_to_ = static_cast<float>(copy_.settled().horizon.value);
+		return add_pending_round(found_, unscored_, best_pending_, &scored_to_);
 	}
 
 	/* Without a full copy, a plain index scan has only one batch. So that one makes room for the dead nodes. */
@@ -205,7 +223,8 @@ private:
 	uint64 pending_quota() const
 	{
 		const uint32 skipped = search_->way == GraphWay::kCopy ? copy_.rejected() + found_.dead.size() : 0;
-		return lacks_pending_ ? best_pending_ - std::min(best_pending_, skipped) : PG_UINT64_MAX;
+		return lacks_pending_ && unscored_ == nullptr ? best_pending_ - std::min(best_pending_, skipped)
+													  : PG_UINT64_MAX;
 	}
 
 	Stop resume_in_copy(const Demand &demand)
@@ -213,23 +232,30 @@ private:
 		if (demand.consumed >= pending_quota()) {
 			if (complete_pending())
 				return Stop::kNone;
-			search_->way = GraphWay::kChanged;
 		} else if (search_->way == GraphWay::kCopy && has_left_range(demand)) {
 			return Stop::kComplete;
+		} else if (horizon() < copy_.settled().horizon.value) {
+			best_pending_ = std::min<uint64>(2 * uint64{best_pending_}, PG_INT32_MAX);
+			if (score_round())
+				return Stop::kNone;
 		} else if (!copy_.raise_rank(demand)) {
 			return Stop::kIncomplete;
-		} else if (copy_.resume(demand)) {
+		} else if (copy_.resume(demand) && score_round()) {
 			return Stop::kNone;
 		}
+		if (is_in_copy())
+			search_->way = GraphWay::kChanged;
 		complete_pending();
 		walk_pages(search_, current_meta());
 		return Stop::kNone;
 	}
 
+	/* Of the copy's walk and the pending rows together. */
+	double horizon() const { return unscored_ != nullptr ? scored_to_ : copy_.settled().horizon.value; }
+
 	bool has_left_range(const Demand &demand) const
 	{
-		const double horizon = copy_.settled().horizon.value;
-		return std::isfinite(horizon) && std::min(horizon, demand.nearest.value) > wants_.range;
+		return std::isfinite(horizon()) && std::min(horizon(), demand.nearest.value) > wants_.range;
 	}
 
 	/* A beam forgets what it had no room for, so a wider one starts from the top. Its rows are not measured again. */
@@ -276,6 +302,7 @@ private:
 		BatchEnd end = {};
 		if (is_in_copy()) {
 			end = copy_.settled();
+			end.horizon.value = horizon();
 			end.quota = std::min(end.quota, pending_quota());
 		} else if (is_resumable(wants_)) {
 			end.quota = rows_up_to_rank(found_, wants_.trusted_rank);
@@ -340,9 +367,11 @@ private:
 	FoundRows &found_;
 	CopyWalk copy_;
 	bool has_begun_ = false;
-	uint32 best_pending_;       /* the first batch has the pending rows that are among so many nearest */
-	bool lacks_pending_ = true; /* there may be others */
-	bool must_sweep_ = false;   /* some of those were merged behind an iterative scan */
+	uint32 best_pending_;             /* the first batch has the pending rows that are among so many nearest */
+	bool lacks_pending_ = true;       /* there may be others */
+	bool must_sweep_ = false;         /* some of those were merged behind an iterative scan */
+	PendingScan *unscored_ = nullptr; /* the others, if they are scored in rounds */
+	float scored_to_ = 0;             /* these lie beyond it */
 	float deviations_;
 	uint32 tied_node_ = kNoNode; /* of the last near tie that was read from the table */
 	double tied_distance_ = 0;

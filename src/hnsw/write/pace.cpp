@@ -79,6 +79,14 @@ void spend_delay(Relation index, double milliseconds)
 	}
 }
 
+/* The count includes the holder. */
+bool is_graph_awaited(Relation index)
+{
+	LOCKTAG tag;
+	SET_LOCKTAG_PAGE(tag, MyDatabaseId, RelationGetRelid(index), kGraphLock);
+	return LockWaiterCount(&tag) > 1;
+}
+
 } /* namespace */
 
 void keep_pace(Relation index, const MetaPage &meta, uint64 pending)
@@ -90,10 +98,7 @@ void keep_pace(Relation index, const MetaPage &meta, uint64 pending)
 
 bool make_way_if_starved(Relation index)
 {
-	LOCKTAG tag;
-	SET_LOCKTAG_PAGE(tag, MyDatabaseId, RelationGetRelid(index), kGraphLock);
-	return pages::is_worker_starved() &&
-		   (delay_of_row(index, count_pending(index)) > 0 || LockHasWaiters(&tag, ExclusiveLock, false)) &&
+	return pages::is_worker_starved() && (delay_of_row(index, count_pending(index)) > 0 || is_graph_awaited(index)) &&
 		   pages::ask_for_successor();
 }
 

@@ -18,7 +18,7 @@ constexpr uint64 kRowsPerInserter = 16;
 void keep_pace(Relation index, const MetaPage &meta, uint64 pending);
 
 /* Asks for a successor with normal priority, if this worker gets little CPU while inserts are delayed or somebody
- * waits for kGraphLock. The caller holds that lock, and should end its merge if this returns true. */
+ * waits for kGraphLock. The caller should end its transaction if this returns true. */
 bool make_way_if_starved(Relation index);
 
 } /* namespace vecext::hnsw */
