@@ -56,6 +56,10 @@ DELETE FROM item WHERE id % 7 = 0;
 -- Buffers. A page that is pinned by its remembered buffer, or read without a pin, does not count as fetched.
 SELECT both_ways('SELECT id FROM item ORDER BY v <-> point_at(0, 96) LIMIT 10', 'blocks_fetched', 'item_v', '2 * fast < plain');
 
+-- An unchanged metapage is not pinned.
+SELECT both_ways($$SELECT sum(hnsw_pending_rows('item_v')) FROM generate_series(1, 20)$$, 'blocks_fetched', 'item_v',
+	'fast <= 1 AND plain >= 20');
+
 -- GIN: every function that vecextd calls. Then a search, which takes PostgreSQL's bitmap instead.
 CREATE FUNCTION few() RETURNS jsonb IMMUTABLE RETURN '{"must": {"key": "n", "match": {"any": [3, 4]}}}'::jsonb;
 CREATE FUNCTION items(tid[]) RETURNS SETOF item LANGUAGE sql AS 'SELECT * FROM item WHERE ctid = ANY ($1)';

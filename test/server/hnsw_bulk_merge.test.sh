@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # hnsw_bulk_merge.test.sh: a large backlog is merged by a plan. The graph is as good as an ordinary merge makes
-# it, no row is missed on the way, and neither inserts nor DDL wait for the whole merge.
+# it, no row is missed on the way, and neither inserts nor DDL wait for the whole merge. Beside searches, inserts
+# keep the backlog small.
 # shellcheck disable=SC2119 # the arguments of copy.sh are optional
 STAGE_BIN=$("$(dirname "$0")/../harness/stage_injection.sh" "$(dirname "$0")/../../build/pg-injection") || exit 1
 export STAGE_BIN
@@ -53,6 +54,13 @@ is "$(planned "SET maintenance_work_mem = '1MB'"):$(stats pending_rows)" 0:0 "no
 insert 1001 1600
 at_least "$(planned)" 500 "value pages become the planned nodes"
 hnsw_clean lone
+
+layout halves
+hnsw_table 0 "copy = keep, pending_limit = 100000"
+insert 1 600
+sql -c "SET vecext_test.fewest_planned_rows = 8192" "VACUUM items"
+is "$(copy_state)" ready "a long merge builds the copy that it lacks"
+hnsw_clean "after that merge"
 
 # ---- a merge stands, and goes on or is cut off by a crash ----
 
@@ -109,4 +117,75 @@ wait
 at_least "$(cat "$tap_work/pending")" 800 "the worker gives way to DDL"
 merge
 is "$(missed_rows)" 0 "and the rest is merged later"
+
+# A worker that stands gets no CPU. A second holder queues behind it, so its successor stands at the same point.
+standing="FROM pg_locks JOIN pg_stat_activity USING (pid)
+	WHERE locktype = 'advisory' AND NOT granted AND backend_type = 'vecext merge worker'"
+niceness() { ps -o ni= -p "$1"; }
+for preloaded in "" vecext; do
+	server_stop bulk
+	server_start bulk "${settings[@]}" "shared_preload_libraries=$preloaded"
+	backlog_for_worker
+	starved=$(sql "SELECT pid $standing")
+	sql "SET vecext.merge_min_free_space = '1000TB'; $by_hand" >/dev/null & # it waits, and then merges nothing
+	PGAPPNAME=holder psql -Xq -c "SELECT pg_advisory_lock(1), pg_sleep(600)" >/dev/null 2>&1 &
+	wait_for_query "SELECT count(*) / 3 FROM pg_locks WHERE NOT granted AND now() - waitstart > '1s'"
+	sql "SELECT pg_terminate_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND granted" >/dev/null
+	wait_for_query "SELECT count(*) $standing AND pid <> $starved" || bail_out "no successor plans"
+	is "$(niceness "$(sql "SELECT pid $standing")")" "$(niceness $$)" \
+		"${preloaded:+preloaded: }a starved worker that is waited for gets a successor with normal priority"
+	release
+	wait
+	eventually t 'stats "pending_rows < 32"' "which merges the rows"
+done
+reload vecext_test.pause_at none
+
+# ---- searches beside a backlog, and the pace of inserts ----
+
+layout half
+hnsw_table 1000 "pending_limit = 100000, ef_construction = 32"
+prewarm
+insert 1001 5100
+for k in 10 300; do
+	at_least "$(sql "SELECT avg(compare_searches(q, $k)) / $k FROM generate_series(9001, 9010) q")" 0.98 \
+		"the nearest $k are found among pending rows"
+done
+filtered="SELECT id FROM items WHERE id % 7 = 0 ORDER BY v <=> new_value(9001) LIMIT 10"
+is "$(sql "SET enable_sort = off; $filtered")" \
+	"$(sql "SET enable_indexscan = off; SET vecext.enable_filtered_scan = off; $filtered")" "and under a filter"
+at_most "$(sql "SET enable_sort = off; SET vecext.filter_strategy = lazy; EXPLAIN ANALYZE $filtered" |
+	sed -n 's/^ *Distances Computed: //p')" 1000 "most of them are not measured"
+
+# pace [SETTINGS]: whether an insert sleeps. It fails at that point, because another session stands.
+eager="SET vecext_test.undelayed_rows = 100; SET vecext_test.searched_seconds = 3600"
+some_rows="INSERT INTO items SELECT -nextval('item_ids'), note, seed, v FROM items LIMIT 20"
+pace() {
+	sql "$eager; SET vecext_test.pause_at = delay; SET lock_timeout = 50; ${1:-}; $some_rows; SELECT 'free'" 2>&1 |
+		sed 's/.*lock timeout/delayed/'
+}
+cancel() {
+	sql "SELECT pg_terminate_backend(pid, 60000) FROM pg_locks WHERE locktype = 'advisory' ORDER BY granted" >/dev/null
+	wait
+}
+stop_at placed merge "$by_hand"
+is "$(pace)" free "inserts are not delayed if pending_limit is set"
+cancel
+sql "ALTER INDEX items_v RESET (pending_limit); DELETE FROM items WHERE id = 1"
+stop_at "rows removed" VACUUM "VACUUM (INDEX_CLEANUP on) items"
+is "$(pace)" free "nor beside a VACUUM that merges nothing"
+cancel
+stop_at placed merge "$by_hand"
+is "$(pace "RESET vecext_test.undelayed_rows")" free "nor by a small backlog"
+eventually free 'pace "RESET vecext_test.searched_seconds"' "nor once the searches have ended"
+is "$(pace)" delayed "otherwise they are"
+ok "but they end although the merge stands" sql "$eager; $some_rows"
+cancel
+server_stop bulk
+server_start bulk "${settings[@]}" max_worker_processes=1 max_logical_replication_workers=0
+prewarm
+is "$(graph_way)" copy "the copy's keeper leaves no slot for a merge worker"
+nodes=$(stats nodes)
+sql "$eager; $some_rows"
+at_least "$(stats nodes)" $((nodes + 1)) "so inserts spend their delay on merging"
+hnsw_sound "after delayed inserts"
 done_testing

@@ -127,5 +127,19 @@ for name in coded scalar rounded; do
 		done
 	done
 done
+
+# ---- a search has found a row dead, and a new row takes its places in the table and in the node ----
+
+hnsw_table 50 "pending_limit = 0"
+prewarm
+twin="INSERT INTO items (id, seed, v) VALUES (51, 1, new_value(1)) RETURNING ctid"
+nearest="SELECT sum(id) FROM (SELECT id FROM items ORDER BY v <-> new_value(1) LIMIT 2) q"
+place=$(sql "BEGIN; $twin; ROLLBACK")
+sql "VACUUM (INDEX_CLEANUP off) items"
+stop_at "found dead" search "$nearest" "SET enable_sort = off"
+sql "VACUUM (INDEX_CLEANUP on, TRUNCATE off) items"
+is "$(sql "$twin")" "$place" "a new row has the id of the dead one"
+resume
+is "$(sql "SET enable_sort = off; $nearest")" 52 "and is not marked as dead"
 is "$(grep -cE 'PANIC|TRAP|signal [0-9]+' "$(server_log pauses)")" 1 "no other process died"
 done_testing

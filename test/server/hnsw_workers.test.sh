@@ -43,7 +43,7 @@ for mode in "by inserters" preloaded; do
 		for name in a b c; do insert $database $name 1 400; done
 	done
 	most=$(sql "SELECT coalesce(max(n), 0) FROM (SELECT count(*) AS n $workers GROUP BY datname) q")
-	[ "$mode" != preloaded ] || at_most "$most" 1 "$mode: a database has one worker"
+	[ "$mode" != preloaded ] || at_most "$most" 4 "$mode: workers take a quarter of the slots"
 	for database in one two; do
 		for name in a b c; do until_at_most 100 $database $name; done
 	done
@@ -66,6 +66,10 @@ for mode in "by inserters" preloaded; do
 	ok "$mode: the database is renamed beside a worker" sql "ALTER DATABASE busy RENAME TO other"
 	sql "ALTER DATABASE other RENAME TO busy"
 	busy_worker 4003
+	table busy beside "m = 100, ef_construction = 1000, pending_limit = 2000"
+	insert busy beside 1 2000
+	ok "$mode: two indexes of a database are merged side by side" \
+		wait_until 40 prints t sql "SELECT count(*) >= 2 $workers AND datname = 'busy' AND query LIKE 'merging%'"
 	ok "$mode: the database is dropped beside a worker" dropdb busy
 	dropdb copy
 

@@ -75,6 +75,7 @@ void spend_delay(Relation index, double milliseconds)
 							 TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsAtOnce));
 		UnlockPage(index, kGraphLock, ExclusiveLock);
 	} else if (pages::is_held_by_another(index, kProgressLock)) {
+		PAUSE_POINT("delay");
 		nap(kMillisecondsAtOnce);
 	}
 }
