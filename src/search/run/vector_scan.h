@@ -6,11 +6,12 @@
  * The plan node:
  *   plan.qual       the quals; the node evaluates them itself, before it knows
  *                   whether a row is among the nearest
- *   custom_plans    empty, or a plan that makes a bitmap of rows that may pass
+ *   custom_plans    plans that make a bitmap of rows that may pass: PostgreSQL's own if the
+ *                   estimates have members, and then perhaps one by lists of keys
  *   custom_exprs    the query; the distance (for EXPLAIN); the bound of the range, or
  *                   null; the query of the range if it may be another, or null; the
- *                   operand of &&, or null; LIMIT and OFFSET where they are known
- *                   only when the plan is run
+ *                   operand of &&, or null; the terms of the quals (list_filter.h);
+ *                   LIMIT and OFFSET where they are known only when the plan is run
  *   custom_private  see VectorScanPlan
  */
 #pragma once
@@ -23,12 +24,16 @@ extern "C" {
 }
 
 #include "search/run/filtered_search.h"
+#include "search/run/lazy_merge.h"
 
 namespace vecext::search {
 
 /* Where a qual is tested: on rows that come from the table, the index or the bitmap; or only
  * once, outside of the search (volatile_quals.h); or on the rows that the index finds in the end. */
 constexpr int kTestOnTable = 1, kTestOnIndex = 2, kTestOnBitmap = 4, kTestOnce = 8, kTestOnResult = 16;
+
+/* The position of the terms in custom_exprs. */
+constexpr int kTermsExpression = 5;
 
 struct VectorScanPlan {
 	Oid index;
@@ -38,6 +43,7 @@ struct VectorScanPlan {
 	bool guarded;   /* rows are hidden from the query: nothing may tell where they lie */
 	double pages;   /* of the table */
 	FilterEstimates estimates;
+	double matches_without_lists; /* if some quals have lists: the rows that pass the others */
 	SearchSpec spec;
 	List *tests; /* kTest bits for each of plan.qual */
 };
@@ -51,6 +57,14 @@ extern const CustomScanMethods vector_scan_methods;
 /* The distance that a plan node of this kind gives its rows in the order of; null where
  * there is none, or the node is another. */
 Expr *order_of_vector_scan(const Plan *plan);
+
+/* For lazy_merge.h. Null unless the node is an ordered search of an hnsw index. The next two take only such nodes. */
+MergedScan *merged_scan_of(PlanState *node);
+/* Before the first row: a value of the sort key in `column` that no row comes before. NULL if that is unknown, or if
+ * most of the `merged` scans will be read anyway. */
+NullableDatum bound_first_row(PlanState *node, AttrNumber column, int merged);
+/* After the first row: whether the order must be strict. */
+bool drops_late_rows(PlanState *node);
 
 /* Makes the node known to readers of serialized plans. Once, from _PG_init. */
 void register_vector_scan();
