@@ -14,7 +14,10 @@ extern "C" {
 #include "hnsw/copy/changes.h"
 #include "hnsw/copy/follower.h"
 #include "hnsw/copy/refresh.h"
+#include "hnsw/copy/search_counts.h"
+#include "hnsw/pages/seen_pages.h"
 #include "pages/merge_worker.h"
+#include "pg/injection.h"
 
 namespace vecext::hnsw {
 
@@ -27,6 +30,8 @@ constexpr uint32 kSecondsBetweenRequests = 2;
 /* The stamp catches a file that is another index's by now, and sessions with an older library. */
 bool has_current_stamp(Relation index, const CopyEntry &entry)
 {
+	if (has_meta_lsn(index, entry.stamp))
+		return true;
 	const Buffer buffer = ReadBuffer(index, kMetaBlock);
 	LockBuffer(buffer, BUFFER_LOCK_SHARE);
 	/* The metapage gets no hints, so a share lock keeps its LSN still. */
@@ -135,10 +140,15 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 	if (ref.entry == nullptr)
 		return;
 	CopyEntry &entry = *ref.entry;
-	(used_copy ? entry.copy_searches : entry.page_searches)++;
+	if (used_copy)
+		count_copy_search(entry);
+	else
+		entry.page_searches++;
+	const uint32 now = now_in_seconds();
+	if (entry.searched_at != now)
+		entry.searched_at = now;
 	if (!used_copy && way != GraphWay::kBehind && !wants_copy)
 		return;
-	const uint32 now = now_in_seconds();
 	if (entry.last_used != now || entry.keep != keep) {
 		entry.last_used = now;
 		entry.keep = keep;
@@ -155,6 +165,13 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 		ask_for_follower(index, entry);
 	if (merges)
 		pages::ask_for_merge(index);
+}
+
+bool is_being_searched(Relation index)
+{
+	const EntryRef ref = find_entry(index);
+	const uint32 searched_at = ref.entry != nullptr ? ref.entry->searched_at.load() : 0;
+	return now_in_seconds() - searched_at <= TEST_SETTING("searched_seconds", 2);
 }
 
 bool merges_early(Relation index, uint64 pending)
