@@ -74,6 +74,17 @@ SELECT is_served(policy) FROM unnest(ARRAY[
 SELECT is_right(nearest(), 0, 'Strategy: graph', 'a term without columns opens all rows, and its list is not run');
 SELECT is_right(nearest('owner < 5'), 0, 'by_owner \(actual', 'another bitmap still serves then');
 
+ALTER POLICY mine ON note USING (owner = 1 OR (me() > 0 AND doc IN (SELECT doc FROM access WHERE reader = 400 / (SELECT me()))));
+SELECT is_right(nearest(), 0, 'exact over bitmap', 'a bitmap does not run a guarded list');
+ALTER POLICY mine ON note USING (owner < me() OR :listed);
+SELECT is_right(nearest('owner < me()'), 300, 'on access \(never', 'a list is not fetched if WHERE implies another branch');
+CREATE TABLE shared AS SELECT i % 3000 AS doc FROM generate_series(1, 30000) i;
+CREATE INDEX ON shared (doc);
+ANALYZE shared;
+GRANT SELECT ON shared TO pg_monitor;
+ALTER POLICY mine ON note USING (EXISTS (SELECT FROM shared s WHERE s.doc = note.doc));
+SELECT is_right(nearest('owner < 3'), 0, '^(?!.*rows=30000)', 'a few rows are looked up in a long list');
+
 ALTER POLICY mine ON note USING (:exists);
 SELECT matches(plan_of(nearest(), 2), 'actual rows=51[23](\.00)? loops=1\)', 'only the start of a long list is fetched');
 SELECT is_right(nearest('id % 100 < 1'), 2, 'on access[^\n]* loops=2\)', 'the rest follows after many lookups');
@@ -131,10 +142,13 @@ FROM unnest(ARRAY[
 	'doc = ANY (ARRAY(SELECT doc FROM access WHERE reader = r))',
 	'owner = r OR doc IN (SELECT doc FROM access WHERE reader = 200)',
 	'owner < 60 AND (r = 0 OR doc IN (SELECT doc FROM access WHERE reader = r))',
+	'owner = 1 OR (r <> 200 AND doc IN (SELECT doc FROM access WHERE reader = 300))',
 	'owner = 1 OR EXISTS (SELECT FROM access a WHERE reader = r AND a.doc = note.doc)']) condition;
 SELECT is_right(nearest('doc = ANY (ARRAY(SELECT generate_series(0, 400000, 2)))'), 0, 'Strategy: graph', 'a huge list');
 SELECT is_right(nearest('doc = ANY (ARRAY(SELECT i % 9 FROM generate_series(1, 100000) i))'), 0,
 	'Strategy: exact over bitmap"', 'duplicates count once');
+SELECT is_right(nearest('doc = ANY (my_docs()) AND (owner = 1 OR (me() = 0 AND id = ANY (my_docs())) OR id > 0)'), 200,
+	'by_doc \(actual', 'a guard does not hide an equal list of another condition');
 SELECT is(lines_of(nearest(format('NOT (%s)', :'listed')), 200), '', 'NOT IN keeps no row if the list has NULL');
 
 -- The keys of a join.

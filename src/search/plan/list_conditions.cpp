@@ -110,16 +110,17 @@ ScalarArrayOpExpr *as_array_term(Node *term)
 	return any;
 }
 
-/* Null unless a row can be looked up by a few descents of an index. */
+/* Null unless a row can be looked up by a few descents of an index, or for a small part of the list's cost. */
 Expr *cheap_lookup(const PlannerInfo *root, Node *term)
 {
-	constexpr double kMostPages = 6;
+	constexpr double kMostPages = 6, kLookupsPerList = 100;
 	if (!IsA(term, AlternativeSubPlan))
 		return nullptr;
 	SubPlan *lookup = linitial_node(SubPlan, castNode(AlternativeSubPlan, term)->subplans);
 	const Cost of_list = planner_subplan_get_plan(root, hashed_subplan(term))->total_cost;
 	const Cost cost = planner_subplan_get_plan(root, lookup)->total_cost;
-	return cost < std::min(of_list, kMostPages * random_page_cost) ? only_alternative(lookup) : nullptr;
+	const Cost most = std::max(kMostPages * random_page_cost, of_list / kLookupsPerList);
+	return cost < std::min(of_list, most) ? only_alternative(lookup) : nullptr;
 }
 
 /* A stable function gives its keys to the planner already, and their statistics are better than the average. */
@@ -167,6 +168,38 @@ Expr *with_array_terms(PlannerInfo *root, int relid, Node *condition, List **ter
 	return &any->xpr;
 }
 
+/* Whether a subquery costs more than testing so many rows. PostgreSQL looks those up, or at least fetches the list
+ * only if a row needs it. */
+bool has_costly_list(const PlannerInfo *root, Node *condition, double rows)
+{
+	constexpr double kTuplesPerRow = 25, kTuplesOfCheapList = 3000;
+	check_stack_depth();
+	ListCell *cell;
+	foreach (cell, branches_of(condition))
+		if (has_costly_list(root, static_cast<Node *>(lfirst(cell)), rows))
+			return true;
+	const SubPlan *list = hashed_subplan(condition);
+	if (list == nullptr)
+		return false;
+	Cost of_row = kTuplesPerRow * cpu_tuple_cost;
+	if (cheap_lookup(root, condition) != nullptr)
+		of_row += linitial_node(SubPlan, castNode(AlternativeSubPlan, condition)->subplans)->per_call_cost;
+	return planner_subplan_get_plan(root, list)->total_cost > rows * of_row + kTuplesOfCheapList * cpu_tuple_cost;
+}
+
+/* Not if the other conditions keep few rows, or imply it, as `owner = me` implies `owner = me OR key IN (...)`. */
+bool repays_its_lists(PlannerInfo *root, const RelOptInfo *rel, const RestrictInfo *given)
+{
+	List *others = NIL;
+	ListCell *cell;
+	foreach (cell, rel->baserestrictinfo)
+		if (!has_list_term(lfirst_node(RestrictInfo, cell)->clause))
+			others = lappend(others, lfirst(cell));
+	const double share = clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr);
+	return !has_costly_list(root, reinterpret_cast<Node *>(given->clause), rel->tuples * share) &&
+		   !predicate_implied_by(list_make1(given->clause), others, false);
+}
+
 /* ---- for indexes ---- */
 
 Expr *without_fixed_terms(Expr *clause)
@@ -203,7 +236,8 @@ List *list_conditions(PlannerInfo *root, const RelOptInfo *rel)
 	ListCell *cell;
 	foreach (cell, rel->baserestrictinfo) {
 		RestrictInfo *given = lfirst_node(RestrictInfo, cell);
-		if (!has_list_term(given->clause) || list_member_ptr(volatile_conditions(root, rel->baserestrictinfo), given))
+		if (!has_list_term(given->clause) || list_member_ptr(volatile_conditions(root, rel->baserestrictinfo), given) ||
+			!repays_its_lists(root, rel, given))
 			continue;
 		List *terms = NIL;
 		Expr *clause =

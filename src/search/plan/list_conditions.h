@@ -17,7 +17,7 @@ struct ListCondition {
 	List *terms;  /* encoded */
 };
 
-/* ListConditions for the relation's own conditions, other than volatile ones. */
+/* ListConditions for the relation's own conditions, other than volatile ones and those that would not repay it. */
 List *list_conditions(PlannerInfo *root, const RelOptInfo *rel);
 
 /* For a subplan that a join implies, or null if it is no list. All rows pass while a long list is not fetched. */

@@ -88,10 +88,16 @@ bool KeyList::matches(ExprContext *context)
 	return !is_null && find_slot(DatumGetUInt32(FunctionCall1Coll(&hash_operand_, collation_, value)), equals).key != 0;
 }
 
-double KeyList::count()
+/* A list that seems short gets a bitmap, which needs all its keys. So such an estimate is checked first. If it is far
+ * too low, the guess lies midway between the keys fetched and all keys, on a logarithmic scale. */
+double KeyList::share(double key_share)
 {
-	fetch(kFirstFetch);
-	return slots_ != nullptr ? count_ : std::max(fetch_limit_, subquery_->plan->plan_rows);
+	constexpr double kKeysTimesShareOfBitmap = 200;
+	const double expected = subquery_ != nullptr ? subquery_->plan->plan_rows : 0;
+	const bool seems_short = expected * expected * key_share < kKeysTimesShareOfBitmap;
+	fetch(seems_short ? std::max(kFirstFetch, kFetchGrowth * expected) : kFirstFetch);
+	const double known = std::min((slots_ != nullptr ? count_ : std::max(fetch_limit_, expected)) * key_share, 1.0);
+	return slots_ == nullptr && seems_short ? std::sqrt(known) : known;
 }
 
 Datum KeyList::array()

@@ -22,9 +22,9 @@ public:
 
 	/* Whether the condition is true of the context's scan tuple. */
 	bool matches(ExprContext *context);
-	/* The distinct keys other than NULL. It is an estimate while rows are looked up. */
-	double count();
-	/* All those keys. The array is valid until they are forgotten. */
+	/* Estimates the share of the rows that match, from that of one key. */
+	double share(double key_share);
+	/* The distinct keys other than NULL. The array is valid until they are forgotten. */
 	Datum array();
 
 	bool comes_from(Expr *list) const;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <optional>
 #include <span>
+#include <utility>
 
 #include "search/run/list_filter.h"
 
@@ -23,6 +24,9 @@ struct FilterNode {
 	ExprState *test;           /* of a term without a list */
 	std::optional<bool> fixed; /* the result of a fixed term, until a rescan */
 	KeyList *keys;
+	FilterNode *parent; /* null for a qual */
+	bool shares_list;   /* a later term has an equal list */
+	bool withheld_keys; /* from a bitmap, since the last rescan */
 };
 
 namespace {
@@ -72,7 +76,7 @@ bool passes_node(FilterNode &node, ExprContext *context)
 double share_of_node(FilterNode &node, ExprContext *context)
 {
 	if (node.keys != nullptr)
-		return std::min(node.keys->count() * node.term.key_share, 1.0);
+		return node.keys->share(node.term.key_share);
 	if (node.branches == NIL)
 		return node.term.kind == TermPlan::Kind::kFixed ? passes_term(node, context) : node.term.share;
 	check_stack_depth();
@@ -85,16 +89,33 @@ double share_of_node(FilterNode &node, ExprContext *context)
 	return node.is_or ? 1 - undecided : undecided;
 }
 
+/* Whether a fixed term ends every test before it comes to this node. */
+bool is_guarded(const FilterNode &node, ExprContext *context)
+{
+	if (node.parent == nullptr || node.shares_list)
+		return false;
+	check_stack_depth();
+	if (is_guarded(*node.parent, context))
+		return true;
+	for (const ListCell *cell = list_head(node.parent->branches); lfirst(cell) != &node; cell++)
+		if (FilterNode &earlier = filter_node_at(cell);
+			earlier.term.kind == TermPlan::Kind::kFixed && passes_term(earlier, context) == node.parent->is_or)
+			return true;
+	return false;
+}
+
 Datum evaluate_node(ExprState *state, ExprContext *context, bool *is_null)
 {
 	*is_null = false;
 	return BoolGetDatum(passes_node(*static_cast<FilterNode *>(state->evalfunc_private), context));
 }
 
-Datum evaluate_keys(ExprState *state, ExprContext *, bool *is_null)
+/* A guarded list lets no row pass, and fetching it might fail. */
+Datum evaluate_keys(ExprState *state, ExprContext *context, bool *is_null)
 {
-	*is_null = false;
-	return static_cast<FilterNode *>(state->evalfunc_private)->keys->array();
+	FilterNode &node = *static_cast<FilterNode *>(state->evalfunc_private);
+	*is_null = node.withheld_keys = is_guarded(node, context);
+	return *is_null ? 0 : node.keys->array();
 }
 
 ExprState *as_expression(ExprStateEvalFunc evaluate, FilterNode *node)
@@ -145,13 +166,19 @@ FilterNode *ListFilter::compile(Expr *condition, const List *terms, int *next)
 	ListCell *cell;
 	foreach (cell, branches_of(condition))
 		node->branches = lappend(node->branches, compile(static_cast<Expr *>(lfirst(cell)), terms, next));
+	foreach (cell, node->branches)
+		filter_node_at(cell).parent = node;
 	if (node->branches != NIL)
 		return node;
 	node->term = decode_term(list_nth_node(List, terms, (*next)++));
-	if (node->term.kind == TermPlan::Kind::kList)
-		node->keys = candidates::create<KeyList>(castNode(ScalarArrayOpExpr, condition), node->term.lookup, scan_);
-	else
+	if (node->term.kind == TermPlan::Kind::kList) {
+		const auto *any = castNode(ScalarArrayOpExpr, condition);
+		if (FilterNode *earlier = term_with(static_cast<Expr *>(lsecond(any->args))))
+			earlier->shares_list = true;
+		node->keys = candidates::create<KeyList>(any, node->term.lookup, scan_);
+	} else {
 		node->test = ExecInitQual(list_make1(condition), scan_);
+	}
 	terms_ = lappend(terms_, node);
 	return node;
 }
@@ -210,15 +237,18 @@ void ListFilter::supply_keys(PlanState *bitmap) const
 			bitmap->subPlan = foreach_delete_current(bitmap->subPlan, cell);
 }
 
-void ListFilter::rescan() const
+bool ListFilter::rescan() const
 {
+	bool withheld_keys = false;
 	ListCell *cell;
 	foreach (cell, terms_) {
 		FilterNode &term = filter_node_at(cell);
 		term.fixed.reset();
 		if (term.keys != nullptr)
 			term.keys->forget_if_changed(scan_->chgParam);
+		withheld_keys |= std::exchange(term.withheld_keys, false);
 	}
+	return withheld_keys;
 }
 
 double ListFilter::share() const
@@ -254,7 +284,10 @@ double ListFilter::correction_of(Node *condition, double rows) const
 	if (!IsA(condition, ScalarArrayOpExpr))
 		return 1;
 	FilterNode *node = term_with(static_cast<Expr *>(lsecond(castNode(ScalarArrayOpExpr, condition)->args)));
-	return node != nullptr ? share_of_node(*node, scan_->ps_ExprContext) / std::max(node->term.share, 1 / rows) : 1;
+	if (node == nullptr)
+		return 1;
+	ExprContext *context = scan_->ps_ExprContext;
+	return is_guarded(*node, context) ? 0 : share_of_node(*node, context) / std::max(node->term.share, 1 / rows);
 }
 
 bool ListFilter::is_bypassed() const

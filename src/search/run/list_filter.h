@@ -48,7 +48,8 @@ public:
 	ExprState *prepare(List *quals) const;
 	/* Makes the index scans of a bitmap's plan take the keys that were fetched. */
 	void supply_keys(PlanState *bitmap) const;
-	void rescan() const;
+	/* True if a bitmap has left out a list because of a fixed term. That term may have changed. */
+	bool rescan() const;
 
 	/* The rest may fetch lists and evaluate fixed terms. */
 

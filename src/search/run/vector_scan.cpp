@@ -401,12 +401,14 @@ void end_scan(CustomScanState *node)
 	index_close(search->plan.index, NoLock);
 }
 
-/* Its plan starts anew when it is next run. To rescan it now would fetch lists that may not be needed. */
-void forget_changed_bitmap(PlanBitmap &bitmap, Bitmapset *changed_parameters)
+/* A plan with changed parameters starts anew when it is next run. To rescan it now would fetch lists that may not be needed. */
+void forget_changed_bitmap(PlanBitmap &bitmap, Bitmapset *changed_parameters, bool lacks_keys)
 {
-	if (bitmap.source == nullptr || !bms_overlap(bitmap.source->plan->allParam, changed_parameters))
+	if (bitmap.source == nullptr || !(lacks_keys || bms_overlap(bitmap.source->plan->allParam, changed_parameters)))
 		return;
 	UpdateChangedParamSet(bitmap.source, changed_parameters);
+	if (bitmap.source->chgParam == nullptr)
+		ExecReScan(bitmap.source);
 	bitmap.members = nullptr;
 	MemoryContextReset(bitmap.context);
 }
@@ -414,9 +416,9 @@ void forget_changed_bitmap(PlanBitmap &bitmap, Bitmapset *changed_parameters)
 void rescan(CustomScanState *node)
 {
 	VectorScanState *state = state_of(node);
-	state->lists.rescan();
-	forget_changed_bitmap(state->search.bitmap, node->ss.ps.chgParam);
-	forget_changed_bitmap(state->spare_bitmap, node->ss.ps.chgParam);
+	const bool lacks_keys = state->lists.rescan();
+	forget_changed_bitmap(state->search.bitmap, node->ss.ps.chgParam, lacks_keys);
+	forget_changed_bitmap(state->spare_bitmap, node->ss.ps.chgParam, lacks_keys);
 	state->search.table->unpin();
 	ExecScanReScan(&node->ss);
 	state->query_ready = false;
