@@ -137,12 +137,12 @@ List *graph_indexes()
 	return found;
 }
 
-/* A worker that was terminated starts no other one, because the server may be shutting down. */
-void end_turn_at_exit(int code, Datum)
+/* A sweep often gives way to the next build, whose own sweep must not skip the index. */
+void end_turn_at_exit(int code, Datum sweeps)
 {
-	if (unfinished_index != InvalidOid)
+	if (unfinished_index != InvalidOid && (code != 0 || !DatumGetBool(sweeps)))
 		let_index_rest(unfinished_index, false);
-	end_measuring_turn(code == 0);
+	end_measuring_turn();
 }
 
 } /* namespace */
@@ -157,11 +157,12 @@ void vecext_recall_worker_main(Datum)
 	pqsignal(SIGTERM, die);
 	pqsignal(SIGHUP, SIG_IGN);
 	BackgroundWorkerUnblockSignals();
-	BackgroundWorkerInitializeConnectionByOid(order.database, InvalidOid, 0);
-	vecext::pages::lower_own_priority();
+	/* Before it connects, because the database may be gone. */
 	if (!take_measuring_turn())
 		proc_exit(0);
-	before_shmem_exit(end_turn_at_exit, 0);
+	before_shmem_exit(end_turn_at_exit, BoolGetDatum(order.sweeps));
+	BackgroundWorkerInitializeConnectionByOid(order.database, InvalidOid, 0);
+	vecext::pages::lower_own_priority();
 	/* Its scans must neither make an unused index look used, nor conflict with serializable transactions. */
 	constexpr const char *kSettings[][2] = {{"track_counts", "off"},
 											{"default_transaction_isolation", "read committed"},

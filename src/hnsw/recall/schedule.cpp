@@ -12,6 +12,7 @@ extern "C" {
 #include "common/hashfn.h"
 #include "replication/walsender.h"
 #include "replication/walsender_private.h"
+#include "utils/backend_status.h"
 #include "utils/guc.h"
 }
 
@@ -108,9 +109,13 @@ bool is_due_without_search(Relation index)
 		   (has_target || estimated_nodes(index, meta) >= kNodesOfCostlyBuild || sends_wal());
 }
 
+/* A concurrent build commits several times before its index is valid. */
 void measure_at_commit(XactEvent event, void *)
 {
-	if (event == XACT_EVENT_PRE_COMMIT && built_to_measure != InvalidOid)
+	if (built_to_measure == InvalidOid ||
+		(event != XACT_EVENT_ABORT && MyBEEntry->st_progress_command == PROGRESS_COMMAND_CREATE_INDEX))
+		return;
+	if (event == XACT_EVENT_PRE_COMMIT)
 		ask_for_sweep(built_to_measure);
 	built_to_measure = InvalidOid;
 }
@@ -162,11 +167,10 @@ bool take_measuring_turn()
 	return measuring_turns().taken_until.exchange(PG_UINT32_MAX) != PG_UINT32_MAX;
 }
 
-void end_measuring_turn(bool may_pass_on)
+void end_measuring_turn()
 {
 	measuring_turns().taken_until = 0;
-	if (may_pass_on)
-		start_waiting_sweep();
+	start_waiting_sweep();
 }
 
 void let_index_rest(Oid index, bool is_finished)

@@ -33,8 +33,8 @@ bool is_due_in_sweep(Relation index);
 
 /* False if another worker has the turn. Otherwise the worker must end it, however it exits. */
 bool take_measuring_turn();
-/* `may_pass_on` allows it to start the worker of a waiting sweep. */
-void end_measuring_turn(bool may_pass_on);
+/* Starts the worker of a waiting sweep. */
+void end_measuring_turn();
 /* An index that was not finished must wait a minute, so that one that always fails cannot starve the others. */
 void let_index_rest(Oid index, bool is_finished);
 
