@@ -24,7 +24,7 @@ struct MissSeries {
 	uint32_t steps() const;
 	uint32_t ef_of_step(uint32_t step) const { return uint32_t{first_ef} << step; }
 	float share_of_step(uint32_t step) const { return static_cast<float>(shares[step]) / UINT16_MAX; }
-	/* The series must not be full. A share above the last one is taken as equal to it. */
+	/* The series must not be full. Earlier shares that are lower rise to this one. */
 	void append(double share);
 
 	/* The rest needs at least one step. Before the first, the share is taken to fall as 1 / ef. */

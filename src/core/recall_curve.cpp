@@ -35,9 +35,10 @@ uint32_t MissSeries::steps() const
 
 void MissSeries::append(double share)
 {
-	const uint32_t step = steps();
-	const long most = step > 0 ? shares[step - 1] : UINT16_MAX;
-	shares[step] = std::clamp(std::lround(share * UINT16_MAX), 1L, most);
+	const auto added = static_cast<uint16_t>(std::clamp<long>(std::lround(share * UINT16_MAX), 1, UINT16_MAX));
+	const uint32_t last = steps();
+	for (uint32_t step = 0; step <= last; step++)
+		shares[step] = std::max(shares[step], added);
 }
 
 float MissSeries::ef_for(float share) const

@@ -100,6 +100,14 @@ sql "BEGIN; INSERT INTO line SELECT ARRAY[i, 0] FROM generate_series(1, 1000) i;
 	SELECT hnsw_measure('line_v')" >/dev/null
 is "$(stats "" stale line_v)" t "a curve is stale if its snapshot did not see most rows"
 
+if in_long_run "large groups of near copies"; then
+	sql "SELECT setseed(0.7); CREATE TABLE crowd AS SELECT (v + noise() * array_fill(0.002, '{120}')::vector)::vector(120) AS v
+		FROM item, generate_series(1, 80) WHERE id <= 250;
+		CREATE INDEX crowd_v ON crowd USING hnsw (v vector_l2_ops) WITH (copy = off); SELECT hnsw_measure('crowd_v')" >/dev/null
+	at_least "$(sql "SET hnsw.target_recall = 0.99; SELECT hnsw_recall('crowd_v', 250, 10, NULL, ARRAY(SELECT q FROM ask))")" \
+		0.965 "a target holds although a wider beam can find less"
+fi
+
 if in_long_run "a large index takes the true rows from wide walks"; then
 	sql "SET vecext_test.nodes_for_wide_walks = 1; SELECT hnsw_measure('item_v')" >/dev/null
 	at_most "$(stats "$pages; SET hnsw.ef_search = 40" "abs(expected_recall - $fixed)::numeric")" 0.03 "wide walks give the same curve"
@@ -128,6 +136,10 @@ sql "CREATE TABLE halves (half int, v vector(3)) PARTITION BY LIST (half);
 sql "REINDEX INDEX part_v"
 for index in half_1_v_idx half_2_v_idx part_v; do
 	becomes f "of several builds, each is measured: $index" stats "" stale $index
+done
+sql "REINDEX TABLE CONCURRENTLY halves"
+for index in half_1_v_idx half_2_v_idx; do
+	becomes f "also of concurrent ones: $index" stats "" stale $index
 done
 
 # The worker runs an expression as the table's owner. There, this one would take twenty minutes.

@@ -41,7 +41,7 @@ TEST(RecallCurve, InterpolatesBetweenEfsAndRanks)
 TEST(RecallCurve, SpendsNothingOnAFlatEnd)
 {
 	const MissSeries series = miss_series(10, {0.5, 0.2, 0.21, 0.2, 0.199});
-	EXPECT_EQ(series.shares[2], series.shares[1]);
+	EXPECT_NEAR(series.share_of_step(1), 0.21, 0.001);
 	EXPECT_NEAR(series.ef_for(0.05F), 19, 1);
 	EXPECT_EQ(miss_series(10, {0, 0}).steps(), 2U);
 }

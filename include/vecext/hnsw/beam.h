@@ -46,6 +46,8 @@ public:
 	}
 	/* Distance from which on insert() refuses. */
 	float threshold() const { return size_ < capacity_ ? cut_at_ : entries_[size_ - 1].distance; }
+	/* The same for a beam that has at most so many places. */
+	float threshold_of(uint32_t places) const { return places <= size_ ? entries_[places - 1].distance : threshold(); }
 	/* Beyond the first ef candidates, keeps only those within `margin` of the k-th, for
 	 * 1 <= k <= ef. Calls drop(Candidate) for each that goes while it waits. */
 	template <class Drop> void cut(uint32_t k, float margin, Drop drop)

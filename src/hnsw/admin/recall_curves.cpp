@@ -3,6 +3,9 @@
  *
  * Each step doubles ef, and repeats only the queries that still miss a row. Where those would cost too much, it takes
  * a random part of them, and assumes that the misses of the others fall by the same factor.
+ *
+ * A beam that ends within one group of near copies is repeated with more care, so a wider one can find less. With such
+ * groups, each of the first steps therefore runs all queries.
  */
 #include <algorithm>
 
@@ -75,26 +78,30 @@ Misses next_shares(const Misses &shares, const Misses &before, const Misses &now
 			shares.poor * (now.poor + factor) / (before.poor + 1)};
 }
 
-SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 count, uint64 nodes)
+SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 queries, uint64 nodes)
 {
 	constexpr uint32 kEfOfAllQueries = 16000, kFewestQueries = 16, kMostEf = 6400, kLeastSteps = 3;
+	constexpr uint32 kEfBeyondGroups = 160;
 	constexpr uint64 kNodesPerEf = 8; /* beyond it, an exact search is faster */
 	constexpr double kFewMisses = 0.004;
 	const MissSeries empty = {static_cast<uint16>(k), {}};
 	SeriesOfRank series = {empty, empty, empty};
 	pg_prng_state random;
 	pg_prng_seed(&random, 1);
-	Misses shares = {1, 1, 1};
-	auto *open = static_cast<OpenQuery *>(palloc(count * sizeof(OpenQuery)));
-	for (uint32 i = 0; i < count; i++)
-		open[i] = {i, shares};
-	for (uint32 step = 0; step < MissSeries::kMostSteps && count > 0; step++) {
+	Misses shares = {};
+	auto *open = static_cast<OpenQuery *>(palloc(queries * sizeof(OpenQuery)));
+	for (uint32 step = 0, count = 0; step < MissSeries::kMostSteps; step++) {
 		run.ef = empty.ef_of_step(step);
-		if (run.ef > kMostEf || (step >= kLeastSteps && run.ef > nodes / kNodesPerEf) ||
+		if (step == 0 || (run.hides_groups() && run.ef <= kEfBeyondGroups)) {
+			shares = {1, 1, 1};
+			for (count = 0; count < queries; count++)
+				open[count] = {count, shares};
+		} else if (const uint32 most = std::max(kEfOfAllQueries / run.ef, kFewestQueries); count > most) {
+			thin_out({open, std::exchange(count, most)}, most, &random);
+		}
+		if (count == 0 || run.ef > kMostEf || (step >= kLeastSteps && run.ef > nodes / kNodesPerEf) ||
 			(run.ef > kMaxEfSearch && shares.rows < kFewMisses))
 			break;
-		if (const uint32 most = std::max(kEfOfAllQueries / run.ef, kFewestQueries); count > most)
-			thin_out({open, std::exchange(count, most)}, most, &random);
 		Misses before = {}, now = {};
 		for (OpenQuery &query : std::span(open, count)) {
 			before.add(query.misses, query.weight);
@@ -104,7 +111,8 @@ SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 count, uint64 no
 		shares = next_shares(shares, before, now, k);
 		series.rows.append(run.corrected(shares.rows, k));
 		series.nearest.append(run.corrected(shares.nearest, k));
-		series.poor.append(shares.poor); /* such a query has not come near the hole */
+		/* A poor query has not come near the hole. Among groups, any miss takes most rows, so only the mean counts. */
+		series.poor.append(run.hides_groups() ? 0 : shares.poor);
 		const auto is_done = [](const OpenQuery &query) { return query.size() == 0; };
 		count = std::remove_if(open, open + count, is_done) - open;
 	}

@@ -102,7 +102,8 @@ void GraphRecallRun::hide_sampled_rows()
 		query.left_out = {&query.row, 1};
 	ArenaVector<RowToHide> rows;
 	rows.init(arena_, all.size());
-	if (!find_groups(rows))
+	hides_groups_ = find_groups(rows);
+	if (!hides_groups_)
 		rows.clear();
 	const std::span<Hole> holes(arena_.allocate<Hole>(all.size()), all.size());
 	for (Hole &hole : holes) {
@@ -178,7 +179,8 @@ void GraphRecallRun::add_node(Hole &hole, uint32 node, ConstNodeRecord record)
 	}
 }
 
-/* The power is fitted (hnsw/recall/README.md). Coarse codes cause misses that have nothing to do with the hole. */
+/* The power is fitted to holes of one node (hnsw/recall/README.md). Coarse codes cause misses that have nothing to do
+ * with the hole. */
 double GraphRecallRun::corrected(double misses, uint32 k) const
 {
 	constexpr double kOfSmallIndex = 0.06, kOfLargeIndex = 0.02, kSmallIndexRows = 1e5, kRowsAroundHole = 10;
@@ -188,7 +190,9 @@ double GraphRecallRun::corrected(double misses, uint32 k) const
 	const bool is_coarse =
 		meta_.format.compact && (codes == QuantizerKind::kBinary || codes == QuantizerKind::kProduct ||
 								 static_cast<Rescore>(hnsw_rescore) == Rescore::kOff);
-	return unknown_ + (is_coarse ? misses : std::pow(misses, 1 + more_power * std::min(kRowsAroundHole / k, 1.0)));
+	return unknown_ + (is_coarse || hides_groups_
+						   ? misses
+						   : std::pow(misses, 1 + more_power * std::min(kRowsAroundHole / k, 1.0)));
 }
 
 void GraphRecallRun::prepare_scan(IndexScanDesc scan, uint32 query, uint32 k)

@@ -19,6 +19,8 @@ public:
 	bool can_screen() const;
 	/* After sample_rows(). */
 	void hide_sampled_rows();
+	/* After that: whether many rows have near copies, which are hidden with them. */
+	bool hides_groups() const { return hides_groups_; }
 	/* After that: find_nearest(), which begins with walks of this ef that hide nothing. */
 	void find_nearest_by_walks(uint32 wide_ef);
 	/* After that: turns the share of k rows that were missed into the share that new queries would miss. */
@@ -53,6 +55,7 @@ private:
 	PageGraph graph_;
 	std::span<const uint32> *hidden_ = nullptr; /* for each query: the records of its hole */
 	double unknown_ = 0;                        /* share of the nearest rows */
+	bool hides_groups_ = false;
 	CodeSpace space_ = {};
 	batch::PairScreen screen_;
 };

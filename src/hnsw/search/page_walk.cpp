@@ -94,7 +94,10 @@ bool prepare_for_tight_group(PageWalk &walk, std::span<const FoundRow> rows)
 	ArenaVector<float> &dead = search->found.dead;
 	std::ranges::sort(dead);
 	const float distance = dead.size() < rank ? near->distance : std::min(near->distance, dead[rank - 1]);
-	const KeptNodes kept = {distance, search->layer.beam.threshold(), error};
+	/* A wide beam is judged as the default one would be. Otherwise it would span a few groups, and find less. */
+	constexpr float kUsualPlaces = 80;
+	const float last = search->layer.beam.threshold_of(static_cast<uint32>(kUsualPlaces * search->progress.growth));
+	const KeptNodes kept = {distance, last, error};
 	if (!is_tight_group(kept, search->query.core.estimator))
 		return false;
 	/* The table is too slow to steer a search. A wider beam is cheap only beside many reads from it. */
