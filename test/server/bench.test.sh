@@ -68,13 +68,16 @@ run() { # SCENARIO...
 reports() { # SCENARIO MEASURE LEAST [SYSTEM]
 	at_least "$(grep -P "^${4:-vecext}\t" "$tap_work/bench-results/$1.tsv" | measured "$2")" "$3" "$1 reports $2"
 }
-ok "the scenarios run" run {search,filter,join}-c128
+ok "the scenarios run" run {search,filter}-c128
 reports search-c128 "size of the copy" 0.1
 reports search-c128 "ef 40: recall@10" 0.9 pages
 for kind in independent "near the query" "far from it"; do
 	reports filter-c128 "$kind, 10 %: recall@10" 1 "vecext, bitmap and sort"
 done
-reports join-c128 "join keeps 50 %: recall@10" 0.9
+ok "permissions are measured" run ONLY=policy-in application-c128
+for form in join policy-in; do
+	reports application-c128 "$form, 50 %: recall@10" 0.9
+done
 ok "targets are measured" run VARIANTS= ONLY= TARGETS='default 0.9 1' recall-c128
 reports recall-c128 "copy, default: hnsw_recall" 0.9
 for measure in recall@{1,10,100} "recall, "{10,1}" % match"; do
