@@ -80,7 +80,10 @@ bool GraphRecallRun::find_groups(ArenaVector<RowToHide> &rows)
 {
 	constexpr uint32 kLargestGroup = 100, kTrialRows = 100, kRowsPerGrouped = 3;
 	const uint32 count = queries().size(), trial = std::min(count, kTrialRows);
-	pages::NearRow room[kLargestGroup];
+	/* A few clusters are the shape of the data, and queries fall into them too. */
+	constexpr uint64 kFewestGroups = 50;
+	pages::NearRow places[kLargestGroup];
+	const std::span room(places, std::clamp<uint64>(population() / kFewestGroups, 1, kLargestGroup));
 	const uint32 given_ef = std::exchange(ef, kLargestGroup);
 	bool are_usual = true;
 	for (uint32 query = 0, grouped = 0; are_usual && query < count; query++) {
