@@ -7,7 +7,6 @@ import time
 from collections.abc import Sequence
 
 import numpy as np
-from joins import READERS, add_permissions, join, permitted
 from matrices import Integers, Matrix, exact_among, exact_neighbours, recall
 from systems import Postgres, encode, literal
 
@@ -21,6 +20,28 @@ DEFAULT_FORMAT = {
 }
 OTHER_FORMATS = {"inline": ("layout = inline", "copy"), "float32": ("layout = compact, exact = float32", "copy")}
 LINE = "{:<42} {:>9} {:>9} {:>6}  {:>13}  {}"
+# Each reader is named by the percentage of the documents that it may see.
+READERS = (95, 50, 10)
+ROWS_PER_DOCUMENT = 20
+
+
+def add_permissions(system: Postgres) -> None:
+    system.add_column("document int", f"id / {ROWS_PER_DOCUMENT}")
+    system.run(f"""
+        CREATE INDEX ON items (document);
+        DROP TABLE IF EXISTS access;
+        CREATE TABLE access (reader int, document int, PRIMARY KEY (reader, document));
+        INSERT INTO access SELECT DISTINCT reader, document FROM unnest(ARRAY{list(READERS)}) reader, items
+            WHERE document * 5 % 100 < reader ORDER BY 1, 2""")
+    system.run("VACUUM ANALYZE items, access")
+
+
+def permitted(ids: Integers, reader: int) -> Integers:
+    return np.extract(ids // ROWS_PER_DOCUMENT * 5 % 100 < reader, ids)
+
+
+def join(reader: int) -> str:
+    return f"JOIN access USING (document) WHERE reader = {reader}"
 
 
 def clustered(count: int, seed: int) -> Matrix:
