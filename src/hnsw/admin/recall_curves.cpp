@@ -83,7 +83,7 @@ SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 queries, uint64 
 	constexpr uint32 kEfOfAllQueries = 16000, kFewestQueries = 16, kMostEf = 6400, kLeastSteps = 3;
 	constexpr uint32 kEfBeyondGroups = 160;
 	constexpr uint64 kNodesPerEf = 8; /* beyond it, an exact search is faster */
-	constexpr double kFewMisses = 0.004;
+	constexpr double kFewMisses = 0.004, kWeightAmongGroups = 0.4;
 	const MissSeries empty = {static_cast<uint16>(k), {}};
 	SeriesOfRank series = {empty, empty, empty};
 	pg_prng_state random;
@@ -111,8 +111,9 @@ SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 queries, uint64 
 		shares = next_shares(shares, before, now, k);
 		series.rows.append(run.corrected(shares.rows, k));
 		series.nearest.append(run.corrected(shares.nearest, k));
-		/* A poor query has not come near the hole. Among groups, any miss takes most rows, so only the mean counts. */
-		series.poor.append(run.hides_groups() ? 0 : shares.poor);
+		/* A poor query has not come near the hole. Among groups any miss takes most rows, and the sample assumes the
+		 * worst, so it counts less. */
+		series.poor.append(shares.poor * (run.hides_groups() ? kWeightAmongGroups : 1));
 		const auto is_done = [](const OpenQuery &query) { return query.size() == 0; };
 		count = std::remove_if(open, open + count, is_done) - open;
 	}
