@@ -135,7 +135,7 @@ bool ends_in_near_copies(const IndexSearch &search, std::span<const FoundRow> ro
  * direction in which the rows are alike. It reorders the rows. */
 bool edge_codes_are_blind(const PageWalk &walk, std::span<FoundRow> rows)
 {
-	constexpr float kMostErrorPerGap = 2;
+	constexpr float kMostErrorPerGap = 1.4F;
 	constexpr size_t kNearOneIn = 20;
 	const LayerSearch &layer = walk.search->layer;
 	if (!layer.coded || layer.beam.size() < layer.beam.capacity() || rows.size() < kNearOneIn)
