@@ -177,6 +177,9 @@ cancel
 stop_at placed merge "$by_hand"
 is "$(pace "RESET vecext_test.undelayed_rows")" free "nor by a small backlog"
 eventually free 'pace "RESET vecext_test.searched_seconds"' "nor once the searches have ended"
+sleep 2 # the count of those searches runs out
+sql "SET enable_sort = off; $filtered" >/dev/null
+is "$(pace "RESET vecext_test.searched_seconds")" free "nor by a rare search"
 is "$(pace)" delayed "otherwise they are"
 ok "but they end although the merge stands" sql "$eager; $some_rows"
 cancel

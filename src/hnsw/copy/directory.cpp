@@ -86,7 +86,7 @@ void assign_entry(CopyEntry &entry, const pg::RelationFile &file, uint32 now)
 	entry.least_records = 0;
 	entry.full_bytes = 0;
 	entry.last_used = now;
-	entry.searched_at = entry.asked_at = entry.quiet_until = 0;
+	entry.busy_until = entry.asked_at = entry.quiet_until = 0;
 	entry.records_read = entry.copy_searches = entry.page_searches = 0;
 	entry.generation++;
 	entry.file = file.number;

@@ -63,7 +63,7 @@ struct CopyEntry {
 	uint32 least_records;             /* the capacity that the last copy outgrew */
 	std::atomic<int> refused_under;   /* vecext.copy_memory at the last refusal */
 	std::atomic<uint32> last_used;    /* seconds, as now_in_seconds() counts them */
-	std::atomic<uint32> searched_at;  /* in any way; builds do not count */
+	std::atomic<uint32> busy_until;   /* with searches of any kind, in tenths of such seconds; it wraps */
 	std::atomic<uint32> asked_at;     /* for a worker */
 	std::atomic<uint32> quiet_until;  /* the last refusal holds until then */
 	std::atomic<uint64> records_read; /* on pages, since the last copy */

@@ -27,6 +27,15 @@ namespace {
 constexpr uint64 kPendingRowsBesideCopy = 128;
 constexpr uint32 kSecondsBetweenRequests = 2;
 
+/* A leaky bucket: each search keeps its index busy for one more tick, up to three seconds ahead. */
+constexpr int32 kTicksPerSecond = 10, kMostTicksAhead = 3 * kTicksPerSecond;
+
+int32 busy_ticks_ahead(const CopyEntry &entry, uint32 now)
+{
+	const auto ahead = static_cast<int32>(entry.busy_until - now * kTicksPerSecond);
+	return ahead <= 2 * kMostTicksAhead ? ahead : PG_INT32_MIN; /* a stale value has wrapped */
+}
+
 /* The stamp catches a file that is another index's by now, and sessions with an older library. */
 bool has_current_stamp(Relation index, const CopyEntry &entry)
 {
@@ -145,8 +154,8 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 	else
 		entry.page_searches++;
 	const uint32 now = now_in_seconds();
-	if (entry.searched_at != now)
-		entry.searched_at = now;
+	if (const int32 ahead = busy_ticks_ahead(entry, now); ahead < kMostTicksAhead)
+		entry.busy_until = now * kTicksPerSecond + Max(ahead, -kTicksPerSecond) + 1;
 	if (!used_copy && way != GraphWay::kBehind && !wants_copy)
 		return;
 	if (entry.last_used != now || entry.keep != keep) {
@@ -170,8 +179,8 @@ void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 rec
 bool is_being_searched(Relation index)
 {
 	const EntryRef ref = find_entry(index);
-	const uint32 searched_at = ref.entry != nullptr ? ref.entry->searched_at.load() : 0;
-	return now_in_seconds() - searched_at <= TEST_SETTING("searched_seconds", 2);
+	const auto grace = static_cast<int32>(TEST_SETTING("searched_seconds", 0));
+	return ref.entry != nullptr && busy_ticks_ahead(*ref.entry, now_in_seconds()) > -grace * kTicksPerSecond;
 }
 
 bool merges_early(Relation index, uint64 pending)

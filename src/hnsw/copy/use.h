@@ -41,7 +41,7 @@ OpenCopy open_ready_copy(Relation index, const IndexHandle &handle);
  * copy is due or behind, or when pending rows slow a search of the copy down. */
 void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 records, uint64 pending);
 
-/* Whether a search was counted in the last seconds. Only an index that has or wants a copy counts them. */
+/* Whether it has lately had over ten searches a second. Only an index that has or wants a copy counts them. */
 bool is_being_searched(Relation index);
 
 /* Whether the worker should merge so many pending rows, though they are below the index's limit. */
