@@ -3,24 +3,25 @@
 Prints the records of bench/report/records.h.
 """
 
+import argparse
 import os
 import statistics
-import tempfile
 import time
 from collections.abc import Mapping
 from contextlib import closing
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from arguments import OptionTypes, read_arguments
 from libraries import Core, Qdrant, SymphonyQG
 from matrices import Matrix
-from systems import ONE_INS, Floor, Postgres, Request, System, encode
+from systems import ONE_INS, Floor, Lateral, Postgres, Request, System, encode
 from turns import RECALLS, Point, Turns, cost_at
 
 from bench.report.records import record, say
 
 COPY, PAGES, CORE, FLOOR, SYMPHONY, QDRANT = "vecext", "pages", "core", "floor", "SymphonyQG", "Qdrant"
-COMPACT = "compact, "
+LATERAL, COMPACT = "LATERAL", "compact, "
 DEFAULT_EF, WRITTEN_ROWS = 40, 5_000
 TURNS_BESIDE_OTHERS = 21  # single turns differ by a fifth on a virtual machine
 # In a larger set, Qdrant's index and the compact one are left out unless they are asked for. They take minutes.
@@ -67,8 +68,10 @@ class Run(Turns):
 
     def curve_ratios(self) -> None:
         for wanted in RECALLS:
-            core, compact = self.costs.get(("", CORE, wanted)), self.costs.get((COMPACT, COPY, wanted))
-            self.ratio(f"core : SymphonyQG at recall {wanted}", core, SYMPHONY, wanted)
+            for name in (CORE, LATERAL):
+                cost = self.costs.get(("", name, wanted))
+                self.ratio(f"{name} : SymphonyQG at recall {wanted}", cost, SYMPHONY, wanted)
+            compact = self.costs.get((COMPACT, COPY, wanted))
             self.ratio(f"compact : default layout at recall {wanted}", compact, COPY, wanted)
 
     def compare(self, label: str, cells: Mapping[tuple[str, Request], System]) -> dict[str, Point]:
@@ -122,18 +125,32 @@ class Run(Turns):
         record(PAGES, "inserted and merged rows", self.write(1), "1/s")
 
 
+def measure_other_work(run: Run, systems: Mapping[str, System], options: argparse.Namespace) -> None:
+    run.compare("100 rows, ef_search 100", {(name, Request(100, k=100)): system for name, system in systems.items()})
+    if "qdrant" in options.peers:
+        with TemporaryDirectory(dir=options.base.parent) as scratch, closing(Qdrant(run.base, scratch)) as qdrant:
+            run.filters(qdrant)
+    else:
+        run.filters(None)
+    run.writes()
+
+
 def main() -> None:
-    peers: OptionTypes = {"core": Path, "peers": str, "reuse-peer": str}
+    peers: OptionTypes = {"core": Path, "peers": str, "reuse-peer": str, "only": str}
     graph: OptionTypes = {"with": str, "m": int, "ef-construction": int, "threads": int}
     base, queries, options = read_arguments(__doc__, peers | graph)
     if len(base) <= 2 * WRITTEN_ROWS:
         raise SystemExit(f"the set needs more than {2 * WRITTEN_ROWS} rows")
-    if options.peers == "auto":
+    if options.only not in ("", "searches"):
+        raise SystemExit(f"ONLY must be empty or searches, not {options.only}")
+    if options.peers == "auto" and options.only:
+        options.peers = "symphonyqg"
+    elif options.peers == "auto":
         options.peers = "core symphonyqg" + (" qdrant compact" if len(base) <= MOST_ROWS_FOR_ALL else "")
 
     run = Run(base, queries, options.metric, options.rounds)
     run.pages.load(base)
-    systems: dict[str, System] = {COPY: run.copy, PAGES: run.pages}
+    systems: dict[str, System] = {COPY: run.copy} if options.only else {COPY: run.copy, PAGES: run.pages}
     if "core" in options.peers:
         systems[CORE] = Core(options.core, base, options.m, options.ef_construction, options.threads)
     if "symphonyqg" in options.peers:
@@ -142,15 +159,10 @@ def main() -> None:
         run.build(vars(options)["with"] + ", layout = compact, exact = float32", COMPACT)
         run.curves({COPY: run.copy, PAGES: run.pages}, COMPACT)
     run.build(vars(options)["with"], "")
-    run.curves(systems, "")
+    run.curves(systems | {LATERAL: Lateral(run.copy)}, "")
     run.curve_ratios()
-    run.compare("100 rows, ef_search 100", {(name, Request(100, k=100)): system for name, system in systems.items()})
-    if "qdrant" in options.peers:
-        with tempfile.TemporaryDirectory(dir=options.base.parent) as scratch, closing(Qdrant(base, scratch)) as qdrant:
-            run.filters(qdrant)
-    else:
-        run.filters(None)
-    run.writes()
+    if not options.only:
+        measure_other_work(run, systems, options)
     run.copy.run("DROP TABLE items")
 
 

@@ -90,6 +90,24 @@ class Postgres(Table):
         return self.repeat(self.nearest(where(request.one_in), k=request.k), map(encode, queries))
 
 
+class Lateral(NamedTuple):
+    """One statement searches for all queries, which it takes as an array."""
+
+    session: Postgres
+
+    def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
+        session, k = self.session, request.k
+        session.run(f"SET hnsw.ef_search = {request.ef}")
+        header = struct.pack(">5I", 1, 0, session.value("SELECT 'vector'::regtype::oid"), len(queries), 1)
+        array = header + b"".join(struct.pack(">I", len(value)) + value for value in map(encode, queries))
+        nearest = session.nearest(where(request.one_in), "query", k)
+        sql = f"SELECT id FROM (SELECT unnest($1::vector[]) AS query) queries, LATERAL ({nearest}) nearest"
+        seconds, (ids,) = session.repeat(sql, [array])
+        if len(ids) != k * len(queries):
+            raise SystemExit(f"{len(queries)} searches for {k} rows returned {len(ids)}")
+        return seconds, [ids[first : first + k] for first in range(0, len(ids), k)]
+
+
 class Floor(NamedTuple):
     """A statement of a search's shape that searches nothing. It takes a vector and returns k ids of the table."""
 

@@ -25,12 +25,13 @@ scenario_application() {
 
 ## copy-SET          the packed copy beside pages, SymphonyQG and Qdrant's engine: searches, filters, a writer
 ##                     BESIDE="core symphonyqg qdrant compact"; above 100,000 rows the default is the first two
+##                     ONLY=searches: only prepared searches and one LATERAL statement of them all, beside SymphonyQG
 ## copy-text384      the same on 50,000 real embeddings
 ## copy-pooled768    the same on 100,000 hard ones
 scenario_copy() {
 	[[ $BESIDE != auto && $BESIDE != *core* ]] || build_programs vecext-bench-core
 	start_server
-	measure_dense measure.py --with "$(index_options vecext)" --peers "$BESIDE" --reuse-peer "$REUSE_PEER" \
+	measure_dense measure.py --with "$(index_options vecext)" --peers "$BESIDE" --reuse-peer "$REUSE_PEER" --only "$ONLY" \
 		--core "$PROGRAMS/vecext-bench-core.so" --m "$M" --ef-construction "$EF_CONSTRUCTION" --threads "$THREADS"
 }
 
