@@ -13,6 +13,7 @@ extern "C" {
 
 #include "hnsw/copy/refresh.h"
 #include "hnsw/write/graph_insert.h"
+#include "hnsw/write/lost_nodes.h"
 #include "hnsw/write/merge.h"
 #include "hnsw/write/pace.h"
 #include "pages/merge_worker.h"
@@ -49,7 +50,10 @@ void insert_into_graph(Relation index, const MetaPage &meta, const RowId &row, c
 	auto *writer = static_cast<EdgeWriter *>(palloc0(sizeof(EdgeWriter)));
 	writer->init(index, handle, CurrentMemoryContext);
 	writer->search().count_deleted();
-	insert_row(*writer, row, value, {InvalidBlockNumber, 0}, kNoSource);
+	const InsertedRow inserted = insert_row(*writer, row, value, {InvalidBlockNumber, 0}, kNoSource);
+	LostNodes lost(*writer, inserted.how == Inserted::kAsNode ? 1 : 0, inserted.node);
+	while (lost.examine_next()) {
+	}
 	refresh_copy(writer->graph());
 	UnlockPage(index, kGraphLock, ExclusiveLock);
 }

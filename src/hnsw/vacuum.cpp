@@ -40,6 +40,7 @@ extern "C" {
 #include "hnsw/write/connect.h"
 #include "hnsw/write/graph_repair.h"
 #include "hnsw/write/graph_review.h"
+#include "hnsw/write/lost_nodes.h"
 #include "hnsw/pages/id_set.h"
 #include "hnsw/write/merge.h"
 #include "hnsw/pages/node_records.h"
@@ -498,6 +499,19 @@ void free_deleted(Vacuum &vacuum)
 	pfree(values);
 }
 
+/* A deleted long vector may have been the only way to several short ones. */
+void find_lost_nodes(Vacuum &vacuum)
+{
+	constexpr uint64 kChangesPerDeleted = 4;
+	LostNodes lost(vacuum.writer, Min(vacuum.deleted_nodes * kChangesPerDeleted, vacuum.live_nodes),
+				   read_meta(vacuum.index).recall.removed_nodes);
+	while (lost.examine_next()) {
+		pg::vacuum_delay();
+		pages::reuse_buffers(vacuum.reuse);
+		merge_meanwhile(vacuum);
+	}
+}
+
 /* ---- together ---- */
 
 IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult *stats,
@@ -540,6 +554,7 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 					  vacuum->reuse);
 		PAUSE_POINT("connected");
 		free_deleted(*vacuum);
+		find_lost_nodes(*vacuum);
 	}
 	refresh_copy(vacuum->writer.graph());
 	set_deleted_count(index, 0);

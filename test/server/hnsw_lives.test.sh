@@ -13,8 +13,9 @@ embed_texts() {
 }
 
 # Version 0.3.0 fails each of these: 5 by zero vectors, 50 by queries unlike the rows, 88 by ordered inserts and by
-# an often updated row, and 242 by outliers. A change to what lives draw needs new seeds that do the same.
-seeds="5 50 88 101 242" long=()
+# an often updated row, and 242 by outliers. 514 drifts by inner product. A change to what lives draw needs new seeds
+# that do the same.
+seeds="5 50 88 101 242 514" long=()
 if in_long_run "fresh lives, with large tables, real embeddings and targets of recall"; then
 	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)
 	if [ -z "${LIVES_EMBEDDINGS:-}" ]; then

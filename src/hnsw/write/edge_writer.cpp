@@ -68,6 +68,18 @@ void EdgeWriter::link_somewhere(uint32 id, const FoundNode *near, uint32 count)
 		force_edge(near[0], id);
 }
 
+bool EdgeWriter::link_again(uint32 id, std::span<FoundNode> found)
+{
+	const uint32 chosen = search_.choose_neighbours(found.data(), found.size(), 0, id);
+	uint32 ids[LayerSearch::kMaxSlots];
+	const std::span present(ids, search_.copy_ids(id, ids));
+	const auto others = std::ranges::partition(
+		found.first(chosen), [&](const FoundNode &node) { return std::ranges::count(present, node.id) == 0; });
+	if (others.size() < chosen)
+		replace_edges(id, nullptr, 0, found.data(), chosen - others.size());
+	return add_edges_to(id, found.data(), chosen);
+}
+
 /* If the point is a twin of `head`, it becomes the first of its chain (twins.h). It leads to the former first before
  * that one loses its edge. */
 bool EdgeWriter::chain_behind(const FoundNode &head, uint32 to)

@@ -40,6 +40,10 @@ public:
 	 * a way to it. */
 	void link_somewhere(uint32 id, const FoundNode *near, uint32 count);
 
+	/* Links the point, node `id` of level 0, with those of `found` that a new node would choose. It reorders them.
+	 * False if none takes an edge to the point. */
+	bool link_again(uint32 id, std::span<FoundNode> found);
+
 	/* An edge from the point, whose record is `from`, to another node, if need be in
 	 * place of a far one. */
 	void lead_to(uint32 id, uint32 from);

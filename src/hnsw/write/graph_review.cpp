@@ -49,19 +49,6 @@ void save_review(Relation index, const Review &review)
 	UnlockReleaseBuffer(buffer);
 }
 
-/* Links the writer's point, which is node `id`, with the candidates that a new node would choose. */
-void add_chosen_edges(EdgeWriter &writer, uint32 id, std::span<FoundNode> found)
-{
-	const uint32 chosen = writer.search().choose_neighbours(found.data(), found.size(), 0, id);
-	uint32 ids[LayerSearch::kMaxSlots];
-	const std::span present(ids, writer.search().copy_ids(id, ids));
-	const auto others = std::ranges::partition(
-		found.first(chosen), [&](const FoundNode &node) { return std::ranges::count(present, node.id) == 0; });
-	if (others.size() < chosen)
-		writer.replace_edges(id, nullptr, 0, found.data(), chosen - others.size());
-	writer.add_edges_to(id, found.data(), chosen);
-}
-
 /* A node is *lost* if a search for its own value misses it. The nodes that follow it probably lack edges too. */
 void examine_node(Review &review, EdgeWriter &writer, uint32 id, uint32 edges)
 {
@@ -83,7 +70,7 @@ void examine_node(Review &review, EdgeWriter &writer, uint32 id, uint32 edges)
 	}
 	if (review.alert > 0 || edges <= kEdgesBehindHub || is_one_sided(search, others)) {
 		review.linked++;
-		add_chosen_edges(writer, id, add_from_above(search, 0, others, search_from_top(search, 1)));
+		writer.link_again(id, add_from_above(search, 0, others, search_from_top(search, 1)));
 	}
 	review.alert -= review.alert > 0;
 }

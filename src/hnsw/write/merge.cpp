@@ -15,11 +15,15 @@ extern "C" {
 }
 
 #include "hnsw/copy/build.h"
+#include "hnsw/copy/refresh.h"
 #include "hnsw/write/bulk_merge.h"
+#include "hnsw/write/lost_nodes.h"
 #include "hnsw/write/merge_helpers.h"
+#include "hnsw/write/merge_plan.h"
 #include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/pages/value_pages.h"
+#include "pages/merge_room.h"
 #include "pg/injection.h"
 
 namespace vecext::hnsw {
@@ -182,6 +186,15 @@ uint64 renew_copy(Merge &merge)
 	return Max(kRowsPerLookAtCopy, read_meta(merge.index).state.node_count / kNodesPerRow);
 }
 
+void link_lost_nodes(Merge &merge, uint64 seed, bool gives_way)
+{
+	GivingWay giving_way(gives_way ? merge.index : nullptr);
+	LostNodes lost(merge.writer, merge.merged, seed);
+	while (lost.examine_next() && !giving_way.is_time() && pages::has_room_to_merge()) {
+	}
+	refresh_copy(merge.writer.graph());
+}
+
 uint64 merge_in_context(Relation index, const MergeLimits &limits, MemoryContext context)
 {
 	MetaPage meta = read_meta(index);
@@ -228,6 +241,8 @@ uint64 merge_in_context(Relation index, const MergeLimits &limits, MemoryContext
 		merge_page(*merge, merge->page.next);
 	end_lookahead(*merge);
 	add_counts(index, merge->new_nodes);
+	if (!limits.during_repair)
+		link_lost_nodes(*merge, end, limits.bulk == Bulk::kGivingWay);
 	return merge->merged;
 }
 

@@ -92,6 +92,7 @@ public:
 
 	/* How many nodes a search returns at most. */
 	uint32 candidates() const { return candidates_; }
+	void set_candidates(uint32 count) { candidates_ = count; }
 
 	/* Whether a node has the point's value. Where only the table has exact values, an equal code
 	 * is enough: rows are measured one by one in the end. */

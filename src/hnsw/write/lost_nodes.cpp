@@ -1,0 +1,99 @@
+/*
+ * lost_nodes.cpp: see lost_nodes.h.
+ */
+#include "hnsw/write/lost_nodes.h"
+
+#include "hnsw/write/far_candidates.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+/* Among vectors of one length, nearness is mutual. Most indexes by inner product have such vectors. */
+bool differs_in_length(NeighbourSearch &search, uint32 other)
+{
+	constexpr float kRounding = 0.002F;
+	FoundNode node = {};
+	NodeHeader header = {};
+	const float own = search.distance_to(search.value());
+	return search.load_node(other, &node, &header) &&
+		   std::abs(search.distance()(node.value, node.value) - own) > kRounding * std::abs(own);
+}
+
+} /* namespace */
+
+LostNodes::LostNodes(EdgeWriter &writer, uint64 changes, uint64 seed) : writer_(writer)
+{
+	constexpr uint64 kChangesPerExamined = 16, kMostPerChange = 2;
+	const PageGraph &graph = writer.graph();
+	if (graph.handle().metric() != Metric::kInnerProduct || graph.layout().element == ElementType::kSparse)
+		return;
+	pg_prng_seed(&random_, seed);
+	wanted_ = (changes + pg_prng_uint32(&random_) % kChangesPerExamined) / kChangesPerExamined;
+	allowed_ = wanted_ * kChangesPerExamined * kMostPerChange;
+	if (wanted_ > 0)
+		blocks_ = RelationGetNumberOfBlocks(graph.index());
+}
+
+bool LostNodes::examine_next()
+{
+	constexpr uint64 kExaminedPerLost = 32;
+	if (wanted_ == 0 || allowed_ == 0)
+		return false;
+	CHECK_FOR_INTERRUPTS();
+	wanted_--;
+	allowed_--;
+	const uint32 id = suspect_count_ > 0 && allowed_ % 2 == 0 ? suspects_[--suspect_count_] : random_node();
+	if (id == kNoNode)
+		return true;
+	uint32 ids[LayerSearch::kMaxSlots];
+	const std::span neighbours(ids, std::remove(ids, ids + writer_.search().copy_ids(id, ids), kNoNode));
+	if (!link_if_lost(id, neighbours))
+		return true;
+	wanted_ += kExaminedPerLost;
+	for (const uint32 neighbour : neighbours)
+		if (suspect_count_ < kMostSuspects)
+			suspects_[suspect_count_++] = neighbour;
+	return true;
+}
+
+/* Most pages hold values, so it takes several tries. */
+uint32 LostNodes::random_node()
+{
+	constexpr int kMostTries = 64;
+	const IndexFormat &format = writer_.graph().handle().format;
+	uint32 found = kNoNode;
+	for (int tries = 0; tries < kMostTries && found == kNoNode; tries++) {
+		const BlockNumber block = pg_prng_uint32(&random_) % blocks_;
+		const uint32 id = node_id(format, block, pg_prng_uint32(&random_) % format.slots_per_page[0]);
+		writer_.graph().visit(id, [&](ConstNodeRecord record) {
+			if (record.header().level == 0)
+				found = id;
+		});
+	}
+	return found;
+}
+
+bool LostNodes::link_if_lost(uint32 id, std::span<const uint32> neighbours)
+{
+	constexpr uint32 kNarrowBeam = 12;
+	NeighbourSearch &search = writer_.search();
+	NodeHeader header = {};
+	if (neighbours.empty() || !search.begin_at(id, &header) || header.state != NodeState::kLive ||
+		!differs_in_length(search, neighbours.back()))
+		return false;
+	const uint32 usual = search.candidates();
+	search.set_candidates(Min(usual, kNarrowBeam));
+	const std::span<FoundNode> found = search_from_top(search, 0);
+	search.set_candidates(usual);
+	/* Longer vectors may rightly fill the beam, and a twin needs only its chain (twins.h). */
+	const auto stands_for_it = [&](const FoundNode &node) { return node.id == id || search.has_same_value(node); };
+	if (found.empty() || found.back().distance <= search.distance_to(search.value()) ||
+		std::ranges::any_of(found, stands_for_it))
+		return false;
+	if (!writer_.link_again(id, found))
+		writer_.link_somewhere(id, found.data(), found.size());
+	return true;
+}
+
+} /* namespace vecext::hnsw */
