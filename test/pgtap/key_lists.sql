@@ -151,6 +151,40 @@ SELECT is_right(nearest('doc = ANY (my_docs()) AND (owner = 1 OR (me() = 0 AND i
 	'by_doc \(actual', 'a guard does not hide an equal list of another condition');
 SELECT is(lines_of(nearest(format('NOT (%s)', :'listed')), 200), '', 'NOT IN keeps no row if the list has NULL');
 
+-- Partitions.
+CREATE TABLE part (id int, doc int, v vector(3)) PARTITION BY HASH (id);
+SELECT format('CREATE TABLE part_%s PARTITION OF part FOR VALUES WITH (MODULUS 4, REMAINDER %1$s)', i)
+FROM generate_series(0, 3) i \gexec
+INSERT INTO part SELECT id, doc, v FROM note;
+CREATE INDEX ON part (doc);
+CREATE INDEX ON part USING hnsw (v vector_l2_ops);
+ANALYZE part;
+GRANT ALL ON part TO pg_monitor;
+CREATE FUNCTION in_parts(condition text = 'true') RETURNS text RETURN replace(nearest(condition), 'note', 'part');
+SELECT is_right(format('SELECT id FROM unnest(ARRAY[200, 2, 300, 300, NULL, 7, 200]) r, LATERAL (%s) s', in_parts(condition)),
+	0, 'Vector Search', 'rescans of partitions, ' || condition)
+FROM unnest(ARRAY[
+	'doc = ANY (ARRAY(SELECT doc FROM access WHERE reader = r))',
+	'r = 7 OR doc IN (SELECT doc FROM access WHERE reader = r)']) condition;
+SELECT is_right(in_parts('doc = ANY (ARRAY(SELECT generate_series(0, 900000, 300)))'), 0, '^(?!.*doc_idx \(actual).*Vector Search',
+	'a list that is longer than a partition is not looked up');
+SELECT is_right(format('SELECT id FROM unnest(ARRAY[9, 9000, 30]) r, LATERAL (%s) s',
+	in_parts('doc = ANY (ARRAY(SELECT generate_series(0, r)))')), 0, 'doc_idx \(actual', 'a bitmap serves again after a long list');
+ALTER TABLE part ENABLE ROW LEVEL SECURITY;
+CREATE POLICY mine ON part USING (doc IN (SELECT doc FROM access WHERE reader = (SELECT me())));
+SELECT is_right(in_parts('leak(doc) > 0'), reader, 'on access[^\n]* loops=1\)', 'partitions share the list of reader ' || reader)
+FROM unnest('{2, 200}'::int[]) reader;
+SELECT is_right(format('SELECT id FROM generate_series(1, 3) r, LATERAL (%s) s', in_parts('id % 4 <> r')), 200,
+	'on access[^\n]* loops=1\)', 'rescans keep a shared list');
+BEGIN;
+SELECT lines_of('SELECT 1', 200) AS one, in_parts() AS of_parts \gset
+SET ROLE pg_monitor;
+DECLARE unfinished CURSOR FOR :of_parts;
+MOVE unfinished;
+RESET ROLE;
+SELECT is(lines_of(in_parts(), 300), exact_lines_of(in_parts(), 300), 'an open cursor lends its list to no other statement');
+COMMIT;
+
 -- The keys of a join.
 CREATE TABLE team (doc bigint PRIMARY KEY, label text, reader int);
 INSERT INTO team SELECT doc, 'd' || doc, CASE WHEN doc % 5 = 0 THEN 1 + doc / 5 % 3 ELSE 0 END FROM generate_series(1, 3000) doc;

@@ -187,6 +187,20 @@ bool has_costly_list(const PlannerInfo *root, Node *condition, double rows)
 	return planner_subplan_get_plan(root, list)->total_cost > rows * of_row + kTuplesOfCheapList * cpu_tuple_cost;
 }
 
+/* All partitions that are read share one list. */
+double rows_for_one_list(const PlannerInfo *root, const RelOptInfo *rel)
+{
+	if (rel->top_parent_relids == nullptr)
+		return rel->tuples;
+	double rows = 0;
+	for (int i = 1; i < root->simple_rel_array_size; i++)
+		if (const RelOptInfo *other = root->simple_rel_array[i];
+			other != nullptr && other->indexlist != NIL && !root->simple_rte_array[i]->inh &&
+			bms_equal(other->top_parent_relids, rel->top_parent_relids))
+			rows += other->tuples;
+	return rows;
+}
+
 /* Not if the other conditions keep few rows, or imply it, as `owner = me` implies `owner = me OR key IN (...)`. */
 bool repays_its_lists(PlannerInfo *root, const RelOptInfo *rel, const RestrictInfo *given)
 {
@@ -196,7 +210,7 @@ bool repays_its_lists(PlannerInfo *root, const RelOptInfo *rel, const RestrictIn
 		if (!has_list_term(lfirst_node(RestrictInfo, cell)->clause))
 			others = lappend(others, lfirst(cell));
 	const double share = clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr);
-	return !has_costly_list(root, reinterpret_cast<Node *>(given->clause), rel->tuples * share) &&
+	return !has_costly_list(root, reinterpret_cast<Node *>(given->clause), rows_for_one_list(root, rel) * share) &&
 		   !predicate_implied_by(list_make1(given->clause), others, false);
 }
 

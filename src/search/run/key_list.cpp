@@ -3,6 +3,7 @@
  */
 #include <algorithm>
 #include <cmath>
+#include <new>
 #include <span>
 #include <utility>
 
@@ -20,11 +21,61 @@ extern "C" {
 
 namespace vecext::search {
 
+struct FetchedKeys {
+	struct Slot {
+		uint32 hash;
+		uint32 key; /* its position in `keys` plus 1; 0: the slot is free */
+	};
+
+	MemoryContext memory;
+	bool is_shared = false;
+	double limit = 0; /* of the last fetch */
+	double lookups = 0;
+	Datum *keys = nullptr;
+	int count = 0;
+	Slot *slots = nullptr; /* null until all keys are fetched */
+	uint32 mask = 0;
+	Datum array = 0;
+
+	/* The slot of an equal key, or else a free one. */
+	template <class Equals> Slot &find_slot(uint32 hash, Equals equals)
+	{
+		for (uint32 i = hash;; i++) {
+			Slot &slot = slots[i & mask];
+			if (slot.key == 0 || (slot.hash == hash && equals(keys[slot.key - 1])))
+				return slot;
+		}
+	}
+};
+
 namespace {
 
 /* Fetching this many keys costs about a tenth of a search. */
 constexpr double kFirstFetch = 512;
 constexpr double kFetchGrowth = 4, kKeysPerLookup = 16;
+
+/* An execution has no place for an extension's state. So these are listed until their execution's memory is freed. */
+struct SharedList {
+	SharedList *next;
+	MemoryContextCallback removal;
+	const KeyList *first;
+	FetchedKeys *keys;
+};
+SharedList *shared_lists;
+
+void remove_shared_list(void *list)
+{
+	SharedList **link = &shared_lists;
+	while (*link != list)
+		link = &(*link)->next;
+	*link = (*link)->next;
+}
+
+FetchedKeys *create_keys(const EState *execution)
+{
+	MemoryContext memory = AllocSetContextCreate(execution->es_query_cxt, "vector search keys", ALLOCSET_DEFAULT_SIZES);
+	return new (MemoryContextAlloc(execution->es_query_cxt, sizeof(FetchedKeys))) FetchedKeys{.memory = memory};
+}
 
 } /* namespace */
 
@@ -40,8 +91,7 @@ KeyList::KeyList(const ScalarArrayOpExpr *condition, Expr *lookup, PlanState *pa
 	  operand_(ExecInitExpr(static_cast<Expr *>(linitial(condition->args)), parent)),
 	  lookup_(ExecInitQual(lookup != nullptr ? list_make1(lookup) : NIL, parent)), parent_(parent),
 	  type_(get_base_element_type(exprType(static_cast<Node *>(lsecond(condition->args))))),
-	  collation_(condition->inputcollid),
-	  memory_(AllocSetContextCreate(CurrentMemoryContext, "vector search keys", ALLOCSET_DEFAULT_SIZES))
+	  collation_(condition->inputcollid)
 {
 	if (IsA(list_, SubPlan)) {
 		SubPlanState *subplan = ExecInitSubPlan(castNode(SubPlan, list_), parent);
@@ -60,32 +110,48 @@ KeyList::KeyList(const ScalarArrayOpExpr *condition, Expr *lookup, PlanState *pa
 	fmgr_info(of_key, &hash_key_);
 	fmgr_info(condition->opfuncid, &equality_);
 	fmgr_info_set_expr(reinterpret_cast<Node *>(const_cast<ScalarArrayOpExpr *>(condition)), &equality_);
+	fetched_ = shared_keys();
 }
 
-/* The slot of an equal key, or else a free one. */
-template <class Equals> KeyList::Slot &KeyList::find_slot(uint32 hash, Equals equals)
+FetchedKeys *KeyList::shared_keys() const
 {
-	for (uint32 i = hash;; i++) {
-		Slot &slot = slots_[i & mask_];
-		if (slot.key == 0 || (slot.hash == hash && equals(keys_[slot.key - 1])))
-			return slot;
-	}
+	for (const SharedList *other = shared_lists; other != nullptr; other = other->next)
+		if (has_keys_of(*other->first))
+			return other->keys;
+	EState *execution = parent_->state;
+	auto *shared = static_cast<SharedList *>(MemoryContextAllocZero(execution->es_query_cxt, sizeof(SharedList)));
+	shared->first = this;
+	shared->keys = create_keys(execution);
+	shared->keys->is_shared = true;
+	shared->removal = {remove_shared_list, shared, nullptr};
+	shared->next = std::exchange(shared_lists, shared);
+	MemoryContextRegisterResetCallback(execution->es_query_cxt, &shared->removal);
+	return shared->keys;
+}
+
+/* A list without a lookup must never meet keys that are only partly fetched. */
+bool KeyList::has_keys_of(const KeyList &other) const
+{
+	return parent_->state == other.parent_->state && (lookup_ == nullptr) == (other.lookup_ == nullptr) &&
+		   type_ == other.type_ && hash_key_.fn_oid == other.hash_key_.fn_oid && collation_ == other.collation_ &&
+		   equal(list_, other.list_);
 }
 
 bool KeyList::matches(ExprContext *context)
 {
-	if (slots_ == nullptr && lookups_ * kKeysPerLookup >= fetch_limit_ * kFetchGrowth)
-		fetch(std::max(fetch_limit_ * kFetchGrowth, kFirstFetch));
-	if (slots_ == nullptr) {
-		lookups_++;
+	if (fetched_->slots == nullptr && fetched_->lookups * kKeysPerLookup >= fetched_->limit * kFetchGrowth)
+		fetch(std::max(fetched_->limit * kFetchGrowth, kFirstFetch));
+	if (fetched_->slots == nullptr) {
+		fetched_->lookups++;
 		return ExecQual(lookup_, context);
 	}
-	if (count_ == 0)
+	if (fetched_->count == 0)
 		return false;
 	bool is_null;
 	const Datum value = ExecEvalExpr(operand_, context, &is_null);
 	const auto equals = [&](Datum key) { return DatumGetBool(FunctionCall2Coll(&equality_, collation_, value, key)); };
-	return !is_null && find_slot(DatumGetUInt32(FunctionCall1Coll(&hash_operand_, collation_, value)), equals).key != 0;
+	return !is_null &&
+		   fetched_->find_slot(DatumGetUInt32(FunctionCall1Coll(&hash_operand_, collation_, value)), equals).key != 0;
 }
 
 /* A list that seems short gets a bitmap, which needs all its keys. So such an estimate is checked first. If it is far
@@ -96,19 +162,25 @@ double KeyList::share(double key_share)
 	const double expected = subquery_ != nullptr ? subquery_->plan->plan_rows : 0;
 	const bool seems_short = expected * expected * key_share < kKeysTimesShareOfBitmap;
 	fetch(seems_short ? std::max(kFirstFetch, kFetchGrowth * expected) : kFirstFetch);
-	const double known = std::min((slots_ != nullptr ? count_ : std::max(fetch_limit_, expected)) * key_share, 1.0);
-	return slots_ == nullptr && seems_short ? std::sqrt(known) : known;
+	const double known = std::min(length() * key_share, 1.0);
+	return fetched_->slots == nullptr && seems_short ? std::sqrt(known) : known;
+}
+
+double KeyList::length() const
+{
+	return fetched_->slots != nullptr ? fetched_->count : std::max(fetched_->limit, subquery_->plan->plan_rows);
 }
 
 Datum KeyList::array()
 {
 	fetch(HUGE_VAL);
-	if (array_ == 0) {
-		MemoryContext caller = MemoryContextSwitchTo(memory_);
-		array_ = PointerGetDatum(construct_array(keys_, count_, type_, type_length_, type_by_value_, type_alignment_));
+	if (fetched_->array == 0) {
+		MemoryContext caller = MemoryContextSwitchTo(fetched_->memory);
+		fetched_->array = PointerGetDatum(
+			construct_array(fetched_->keys, fetched_->count, type_, type_length_, type_by_value_, type_alignment_));
 		MemoryContextSwitchTo(caller);
 	}
-	return array_;
+	return fetched_->array;
 }
 
 bool KeyList::comes_from(Expr *list) const
@@ -120,30 +192,31 @@ void KeyList::forget_if_changed(const Bitmapset *changed_parameters)
 {
 	if (!bms_overlap(parameters_, changed_parameters))
 		return;
-	fetch_limit_ = lookups_ = 0;
-	slots_ = nullptr;
-	array_ = 0;
+	if (fetched_->is_shared)
+		fetched_ = create_keys(parent_->state);
+	else
+		*fetched_ = {.memory = fetched_->memory};
 }
 
 /* Only a list with a lookup stops at `most` keys. */
 void KeyList::fetch(double most)
 {
-	if (slots_ != nullptr || most <= fetch_limit_)
+	if (fetched_->slots != nullptr || most <= fetched_->limit)
 		return;
-	fetch_limit_ = lookup_ != nullptr ? most : HUGE_VAL;
-	MemoryContextReset(memory_);
-	MemoryContext caller = MemoryContextSwitchTo(memory_);
+	fetched_->limit = lookup_ != nullptr ? most : HUGE_VAL;
+	MemoryContextReset(fetched_->memory);
+	MemoryContext caller = MemoryContextSwitchTo(fetched_->memory);
 	if (subquery_ == nullptr)
 		read_array();
-	if (subquery_ == nullptr || read_subquery(fetch_limit_))
+	if (subquery_ == nullptr || read_subquery(fetched_->limit))
 		hash_keys();
 	MemoryContextSwitchTo(caller);
 }
 
-/* False if it has `most` keys or more. It starts anew, because the scans of all partitions share the subplan. */
+/* False if it has `most` keys or more. It starts anew, because other scans may have run the same subplan. */
 bool KeyList::read_subquery(double most)
 {
-	ArrayBuildState *keys = initArrayResult(type_, memory_, false);
+	ArrayBuildState *keys = initArrayResult(type_, fetched_->memory, false);
 	MemoryContext caller = MemoryContextSwitchTo(parent_->state->es_query_cxt);
 	ExecReScan(subquery_);
 	while (keys->nelems < most) {
@@ -152,12 +225,12 @@ bool KeyList::read_subquery(double most)
 			break;
 		bool is_null;
 		if (const Datum key = slot_getattr(row, 1, &is_null); !is_null)
-			accumArrayResult(keys, key, false, type_, memory_);
+			accumArrayResult(keys, key, false, type_, fetched_->memory);
 	}
 	MemoryContextSwitchTo(caller);
-	keys_ = keys->dvalues;
-	count_ = keys->nelems;
-	return count_ < most;
+	fetched_->keys = keys->dvalues;
+	fetched_->count = keys->nelems;
+	return fetched_->count < most;
 }
 
 void KeyList::read_array()
@@ -166,28 +239,29 @@ void KeyList::read_array()
 	const Datum array = ExecEvalExprSwitchContext(array_expression_, parent_->ps_ExprContext, &is_null);
 	int length = 0;
 	if (!is_null)
-		deconstruct_array(DatumGetArrayTypePCopy(array), type_, type_length_, type_by_value_, type_alignment_, &keys_,
-						  &nulls, &length);
-	count_ = 0;
+		deconstruct_array(DatumGetArrayTypePCopy(array), type_, type_length_, type_by_value_, type_alignment_,
+						  &fetched_->keys, &nulls, &length);
+	fetched_->count = 0;
 	for (int i = 0; i < length; i++)
 		if (!nulls[i])
-			keys_[count_++] = keys_[i];
+			fetched_->keys[fetched_->count++] = fetched_->keys[i];
 }
 
 /* Drops keys with the same bytes. The operator cannot compare two keys if the operand has another type. */
 void KeyList::hash_keys()
 {
-	const Size size = pg_nextpower2_32(count_ + count_ / 2 + 2);
-	slots_ = static_cast<Slot *>(palloc_extended(size * sizeof(Slot), MCXT_ALLOC_HUGE | MCXT_ALLOC_ZERO));
-	mask_ = size - 1;
-	for (const Datum key : std::span(keys_, std::exchange(count_, 0))) {
+	using Slot = FetchedKeys::Slot;
+	const Size size = pg_nextpower2_32(fetched_->count + fetched_->count / 2 + 2);
+	fetched_->slots = static_cast<Slot *>(palloc_extended(size * sizeof(Slot), MCXT_ALLOC_HUGE | MCXT_ALLOC_ZERO));
+	fetched_->mask = size - 1;
+	for (const Datum key : std::span(fetched_->keys, std::exchange(fetched_->count, 0))) {
 		CHECK_FOR_INTERRUPTS();
 		const uint32 hash = DatumGetUInt32(FunctionCall1Coll(&hash_key_, collation_, key));
-		Slot &slot =
-			find_slot(hash, [&](Datum other) { return datumIsEqual(key, other, type_by_value_, type_length_); });
+		Slot &slot = fetched_->find_slot(
+			hash, [&](Datum other) { return datumIsEqual(key, other, type_by_value_, type_length_); });
 		if (slot.key == 0) {
-			keys_[count_++] = key;
-			slot = {hash, static_cast<uint32>(count_)};
+			fetched_->keys[fetched_->count++] = key;
+			slot = {hash, static_cast<uint32>(fetched_->count)};
 		}
 	}
 }

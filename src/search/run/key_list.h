@@ -4,6 +4,9 @@
  * The keys are fetched once and hashed. A subquery runs as the statement's own subplan, so it keeps its privileges,
  * its policies and its snapshot.
  *
+ * Equal lists of one execution share their keys, as those of a table's partitions do. A scan is told of a changed
+ * parameter before it next runs, and has keys of its own from then on. So shared keys never become outdated.
+ *
  * A search tests few rows if most rows pass, so a long list can cost more than the search. EXISTS has a second plan
  * that looks up one row's key. With such a lookup, only the start of the list is fetched at first. More is fetched
  * whenever the lookups have cost as much.
@@ -13,6 +16,8 @@
 #include "pg/compat.h"
 
 namespace vecext::search {
+
+struct FetchedKeys;
 
 /* It lives in the executor's memory. */
 class KeyList {
@@ -24,6 +29,8 @@ public:
 	bool matches(ExprContext *context);
 	/* Estimates the share of the rows that match, from that of one key. */
 	double share(double key_share);
+	/* After share(): the number of keys, or an estimate if only some are fetched. */
+	double length() const;
 	/* The distinct keys other than NULL. The array is valid until they are forgotten. */
 	Datum array();
 
@@ -31,16 +38,12 @@ public:
 	void forget_if_changed(const Bitmapset *changed_parameters);
 
 private:
-	struct Slot {
-		uint32 hash;
-		uint32 key; /* its position in keys_ plus 1; 0: the slot is free */
-	};
-
+	FetchedKeys *shared_keys() const;
+	bool has_keys_of(const KeyList &other) const;
 	void fetch(double most);
 	bool read_subquery(double most);
 	void read_array();
 	void hash_keys();
-	template <class Equals> Slot &find_slot(uint32 hash, Equals equals);
 
 	Expr *list_;
 	ExprState *operand_, *lookup_, *array_expression_ = nullptr;
@@ -51,16 +54,7 @@ private:
 	bool type_by_value_;
 	char type_alignment_;
 	FmgrInfo equality_, hash_operand_, hash_key_;
-	MemoryContext memory_;
-
-	/* Until a parameter changes. */
-	double fetch_limit_ = 0; /* of the last fetch */
-	double lookups_ = 0;
-	Datum *keys_ = nullptr;
-	int count_ = 0;
-	Slot *slots_ = nullptr; /* null until all keys are fetched */
-	uint32 mask_ = 0;
-	Datum array_ = 0;
+	FetchedKeys *fetched_;
 };
 
 /* Without casts that change no bits. */

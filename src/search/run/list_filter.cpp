@@ -261,33 +261,40 @@ double ListFilter::share() const
 BitmapSize ListFilter::size_of(PlanState *bitmap, double rows) const
 {
 	if (IsA(bitmap, BitmapIndexScanState)) {
-		double share = bitmap->plan->plan_rows / rows;
+		BitmapSize size = {bitmap->plan->plan_rows / rows, 0, 0};
 		ListCell *cell;
 		foreach (cell, castNode(BitmapIndexScan, bitmap->plan)->indexqualorig)
-			share *= correction_of(static_cast<Node *>(lfirst(cell)), rows);
-		return {std::min(share, 1.0), std::min(share, 1.0)};
+			correct_size(static_cast<Node *>(lfirst(cell)), rows, &size);
+		size.members = size.entries = std::min(size.members, 1.0);
+		return size;
 	}
 	check_stack_depth();
 	const bool is_or = IsA(bitmap, BitmapOrState);
-	BitmapSize all = {is_or ? 0.0 : 1.0, 0};
+	BitmapSize all = {is_or ? 0.0 : 1.0, 0, 0};
 	for (PlanState *part : parts_of_bitmap(bitmap)) {
 		const BitmapSize size = size_of(part, rows);
 		all.members = is_or ? std::min(all.members + size.members, 1.0) : all.members * size.members;
 		all.entries += size.entries;
+		all.keys += size.keys;
 	}
 	return all;
 }
 
-/* The factor by which an index condition keeps more rows than planned. */
-double ListFilter::correction_of(Node *condition, double rows) const
+/* Replaces the planner's guess for an index condition that has a list. */
+void ListFilter::correct_size(Node *condition, double rows, BitmapSize *size) const
 {
 	if (!IsA(condition, ScalarArrayOpExpr))
-		return 1;
+		return;
 	FilterNode *node = term_with(static_cast<Expr *>(lsecond(castNode(ScalarArrayOpExpr, condition)->args)));
 	if (node == nullptr)
-		return 1;
+		return;
 	ExprContext *context = scan_->ps_ExprContext;
-	return is_guarded(*node, context) ? 0 : share_of_node(*node, context) / std::max(node->term.share, 1 / rows);
+	if (is_guarded(*node, context)) {
+		size->members = 0;
+		return;
+	}
+	size->members *= share_of_node(*node, context) / std::max(node->term.share, 1 / rows);
+	size->keys += node->keys->length() / rows;
 }
 
 bool ListFilter::is_bypassed() const

@@ -30,10 +30,11 @@ List *encode_term(const TermPlan &term);
 /* The arguments of AND or OR. Empty for a term. */
 List *branches_of(const void *condition);
 
-/* Both are shares of the table's rows. */
+/* All are shares of the table's rows. */
 struct BitmapSize {
 	double members;
 	double entries; /* that its index scans read */
+	double keys;    /* of lists, that they look up */
 };
 
 struct FilterNode;
@@ -63,7 +64,7 @@ public:
 private:
 	FilterNode *compile(Expr *condition, const List *terms, int *next);
 	FilterNode *term_with(Expr *list) const;
-	double correction_of(Node *condition, double rows) const;
+	void correct_size(Node *condition, double rows, BitmapSize *size) const;
 
 	PlanState *scan_;
 	List *quals_, *terms_; /* of FilterNodes */

@@ -52,7 +52,7 @@ struct VectorScanState {
 	FilteredSearch search;
 	ListFilter lists;
 	PlanState *own_bitmap, *list_bitmap; /* the custom_plans; each may be null */
-	PlanBitmap spare_bitmap;             /* for the one that the search does not use */
+	PlanBitmap spare_bitmaps[2];         /* of these two and an empty one, those that the search does not use */
 	VolatileQuals volatiles;
 	uint64 rejected_reported; /* of stats.rows_rejected, to the instrumentation */
 	MergedScan merged;
@@ -187,7 +187,8 @@ void begin_bitmaps(VectorScanState *state, EState *estate, int eflags)
 		state->css.custom_ps = lappend(state->css.custom_ps, source);
 	}
 	state->search.bitmap = bitmap_of(state, state->own_bitmap);
-	state->spare_bitmap = bitmap_of(state, state->list_bitmap);
+	state->spare_bitmaps[0] = bitmap_of(state, state->list_bitmap);
+	state->spare_bitmaps[1] = bitmap_of(state, nullptr);
 }
 
 void begin_scan(CustomScanState *node, EState *estate, int eflags)
@@ -263,7 +264,8 @@ void take_range(VectorScanState *state)
 		search->query.estimates.reach = search->query.estimates.nodes;
 }
 
-/* Estimates by the lengths of the lists, and takes the cheaper bitmap. */
+/* Estimates by the lengths of the lists, and takes the cheaper bitmap. A list can have more keys than a partition has
+ * rows. Looking them up would then cost more than testing all rows. */
 void take_lists(VectorScanState *state)
 {
 	constexpr double kEntriesPerMember = 5; /* that cost as much to read */
@@ -271,19 +273,20 @@ void take_lists(VectorScanState *state)
 	FilterEstimates &estimates = state->search.query.estimates;
 	estimates.matches = std::max(state->plan.matches_without_lists * lists.share(), 1.0);
 	const PlanState *chosen = nullptr;
+	estimates.members = -1;
 	double least_cost = HUGE_VAL;
 	for (PlanState *source : {state->own_bitmap, lists.is_bypassed() ? nullptr : state->list_bitmap}) {
 		if (source == nullptr)
 			continue;
 		const BitmapSize size = lists.size_of(source, estimates.rows);
-		if (const double cost = size.entries + kEntriesPerMember * size.members; cost < least_cost) {
+		if (const double cost = size.entries + kEntriesPerMember * size.members; size.keys <= 1 && cost < least_cost) {
 			least_cost = cost;
 			chosen = source;
 			estimates.members = std::max(estimates.rows * size.members, 1.0);
 		}
 	}
 	if (state->search.bitmap.source != chosen)
-		std::swap(state->search.bitmap, state->spare_bitmap);
+		std::swap(state->search.bitmap, *std::ranges::find(state->spare_bitmaps, chosen, &PlanBitmap::source));
 	state->search.bitmap.expected_rows = estimates.members;
 }
 
@@ -418,7 +421,8 @@ void rescan(CustomScanState *node)
 	VectorScanState *state = state_of(node);
 	const bool lacks_keys = state->lists.rescan();
 	forget_changed_bitmap(state->search.bitmap, node->ss.ps.chgParam, lacks_keys);
-	forget_changed_bitmap(state->spare_bitmap, node->ss.ps.chgParam, lacks_keys);
+	for (PlanBitmap &spare : state->spare_bitmaps)
+		forget_changed_bitmap(spare, node->ss.ps.chgParam, lacks_keys);
 	state->search.table->unpin();
 	ExecScanReScan(&node->ss);
 	state->query_ready = false;
