@@ -7,7 +7,7 @@ CREATE FUNCTION point_at(i int, dims int) RETURNS vector RETURN (
 CREATE TABLE short WITH (fillfactor = 80) AS
 SELECT i AS id, jsonb_build_object('n', i % 20) AS payload, point_at(i, 128)::vector(128) AS v FROM generate_series(1, 20000) i;
 CREATE TABLE long AS SELECT i AS id, point_at(i, 768)::vector(768) AS v FROM generate_series(1, 2000) i;
-CREATE INDEX ON short (id);
+CREATE UNIQUE INDEX ON short (id);
 CREATE INDEX ON short USING gin (payload payload_integer_ops (path = 'n'));
 CREATE INDEX ON short USING hnsw (v vector_l2_ops);
 VACUUM ANALYZE short, long;
@@ -34,6 +34,8 @@ SELECT name, min(cost(statement, true)) AS on_us, min(cost(statement, false)) AS
 	-- With any oversampling, no code is read without a pin.
 	('search, all pinned', 'SET hnsw.oversampling = 1.001; SELECT id FROM short ORDER BY v <-> (SELECT v FROM short WHERE id = $1) LIMIT 10'),
 	('search', 'SET hnsw.oversampling = 1; SELECT id FROM short ORDER BY v <-> (SELECT v FROM short WHERE id = $1) LIMIT 10'),
+	('search among 200 ids', 'SELECT id FROM short WHERE id = ANY (ARRAY(SELECT generate_series($1 % 100, 20000, 100)))
+		ORDER BY v <-> (SELECT v FROM short WHERE id = $1) LIMIT 10'),
 	('exact search in TOAST', format('SELECT id FROM long ORDER BY v <-> %L LIMIT 10', point_at(0, 768))),
 	('count', $$SELECT payload_count('short', '{"must": {"key": "n", "match": {"value": 3}}}')$$),
 	('count by a bitmap scan', $$SELECT count(*) FROM short WHERE payload ~@ '{"must": {"key": "n", "match": {"value": 3}}}'$$)

@@ -75,6 +75,24 @@ SET vecext.filter_strategy = exact;
 SELECT both_ways('SELECT id FROM item WHERE payload_match(payload, few()) ORDER BY v <-> point_at(0, 96) LIMIT 10',
 	'tuples_returned', 'item_n', 'fast = 0 AND plain > 0');
 
+-- B-trees with several levels, deleted pages and NULLs. The versions of one row fill several leaves.
+CREATE TABLE keyed (id int UNIQUE WITH (fillfactor = 10), point point_id UNIQUE WITH (deduplicate_items = off),
+	title text COLLATE "en-x-icu" UNIQUE, tag name UNIQUE, seen int UNIQUE, v vector(2));
+CREATE INDEX ON keyed USING hnsw (v vector_l2_ops);
+CREATE FUNCTION title(i int) RETURNS text RETURN repeat(chr(65 + i % 2 * 32 + i % 25) || md5(i::text), 1 + i % 30);
+CREATE FUNCTION among(key text, of_number text, step int) RETURNS text RETURN format(
+	'SELECT id FROM keyed WHERE %s = ANY (ARRAY(SELECT %s FROM (SELECT generate_series(2100, 0, -%s)
+		UNION ALL VALUES (NULL), (700), (700)) n (i))) ORDER BY v <-> ''[0, 0]'' LIMIT 3000', key, of_number, step);
+INSERT INTO keyed SELECT i, i, title(i), i, i, ARRAY[n, 0] FROM generate_series(1, 3000) n, LATERAL (SELECT CASE WHEN n <= 2000 THEN n END) k (i);
+DELETE FROM keyed WHERE id BETWEEN 1000 AND 1500;
+VACUUM ANALYZE keyed;
+DO 'BEGIN FOR i IN 1..500 LOOP UPDATE keyed SET seen = -i WHERE id = 700; END LOOP; END';
+SET enable_sort = off;
+SELECT both_ways(among(key, of_number, step), 'numscans', format('keyed_%s_key', key)::regclass, 'fast = 1 AND plain >= 1')
+FROM (VALUES ('id', 'i'), ('point', 'i::point_id'), ('title', 'title(i)'), ('tag', 'i::name')) k (key, of_number), unnest('{1, 7, 97}'::int[]) step;
+SELECT both_ways(among('id', 'i::bigint', 7), 'numscans', 'keyed_id_key', 'fast = plain');
+RESET enable_sort;
+
 -- Heap-only updates.
 SET vecext.hot_payload_updates = on;
 CREATE FUNCTION stamp() RETURNS jsonb LANGUAGE sql

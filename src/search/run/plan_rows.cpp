@@ -16,6 +16,8 @@ extern "C" {
 #include "utils/rel.h"
 }
 
+#include "pg/storage/btree_lookup.h"
+
 namespace vecext::search {
 
 namespace {
@@ -55,6 +57,9 @@ void sort_row_keys(ArenaVector<pg::Row> &keys)
 /* False if the scan has `most` rows or more. */
 bool list_rows(IndexScanDesc scan, ArenaVector<pg::Row> &keys, double most)
 {
+	if (pg::look_up_array(scan, most, keys))
+		return true;
+	keys.clear();
 	while (keys.size() < most) {
 		CHECK_FOR_INTERRUPTS();
 		const ItemPointerData *tid = index_getnext_tid(scan, ForwardScanDirection);
