@@ -20,6 +20,8 @@ extern "C" {
 #include "utils/syscache.h"
 }
 
+#include "pg/settings.h"
+
 namespace vecext::foreign {
 
 char *read_consistency;
@@ -181,9 +183,9 @@ RemoteTable remote_table(Oid table, Oid user)
 
 void define_read_consistency()
 {
-	DefineCustomStringVariable("vecext.read_consistency", "How many replicas must agree on a read of a collection.",
-							   nullptr, &read_consistency, "", PGC_USERSET, GUC_EXPLAIN, check_consistency,
-							   assign_consistency, nullptr);
+	pg::define_setting(DefineCustomStringVariable, "vecext.read_consistency",
+					   "How many replicas must agree on a read of a collection.", nullptr, &read_consistency, "",
+					   PGC_USERSET, GUC_EXPLAIN, check_consistency, assign_consistency, nullptr);
 }
 
 VECEXT_FUNCTION(vecext_fdw_validator)

@@ -11,6 +11,7 @@ extern "C" {
 
 #include "hnsw/gpu_process.h"
 #include "pg/error.h"
+#include "pg/settings.h"
 
 namespace vecext::hnsw {
 
@@ -63,9 +64,9 @@ void report_gpu_outcome(const GpuProcess &process, int level)
 
 void define_gpu_setting()
 {
-	DefineCustomStringVariable("vecext.gpu", "The GPU that helps to build hnsw indexes.",
-							   "\"off\", \"auto\" or a part of a device's name. It needs the program vecext-gpu.",
-							   &gpu_setting, "off", PGC_SUSET, 0, check_gpu_setting, nullptr, nullptr);
+	pg::define_setting(DefineCustomStringVariable, "vecext.gpu", "The GPU that helps to build hnsw indexes.",
+					   "\"off\", \"auto\" or a part of a device's name. It needs the program vecext-gpu.", &gpu_setting,
+					   "off", PGC_SUSET, 0, check_gpu_setting, nullptr, nullptr);
 }
 
 batch::LeafDevice *open_gpu_helper(MemoryContext context)

@@ -13,6 +13,8 @@ extern "C" {
 #include "utils/guc.h"
 }
 
+#include "pg/settings.h"
+
 namespace vecext::pages {
 
 namespace {
@@ -23,9 +25,10 @@ int merge_min_free_space = 0;
 
 void define_merge_room()
 {
-	DefineCustomIntVariable("vecext.merge_min_free_space", "Sets the disk space that merges leave free.",
-							"With less on the disk of the data directory, rows stay pending. 0 turns this off.",
-							&merge_min_free_space, 0, 0, INT_MAX, PGC_SUSET, GUC_UNIT_MB, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomIntVariable, "vecext.merge_min_free_space",
+					   "Sets the disk space that merges leave free.",
+					   "With less on the disk of the data directory, rows stay pending. 0 turns this off.",
+					   &merge_min_free_space, 0, 0, INT_MAX, PGC_SUSET, GUC_UNIT_MB, nullptr, nullptr, nullptr);
 }
 
 bool has_room_to_merge(uint64_t new_pages)

@@ -15,6 +15,7 @@ extern "C" {
 
 #include "pages/placed_files.h"
 #include "pages/placement_keeper.h"
+#include "pg/settings.h"
 
 namespace vecext::pages {
 
@@ -72,11 +73,12 @@ void note_use(Relation index)
 
 void define_pinned_memory()
 {
-	DefineCustomIntVariable("vecext.pinned_memory", "Sets the shared buffers that all pinned indexes may keep.",
-							"-1 means three quarters of shared_buffers, which is also the most. "
-							"0 means that pinned indexes are only cached.",
-							&pinned_memory, kPinnedMemoryAuto, kPinnedMemoryAuto, INT_MAX, PGC_SIGHUP, GUC_UNIT_MB,
-							nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomIntVariable, "vecext.pinned_memory",
+					   "Sets the shared buffers that all pinned indexes may keep.",
+					   "-1 means three quarters of shared_buffers, which is also the most. "
+					   "0 means that pinned indexes are only cached.",
+					   &pinned_memory, kPinnedMemoryAuto, kPinnedMemoryAuto, INT_MAX, PGC_SIGHUP, GUC_UNIT_MB, nullptr,
+					   nullptr, nullptr);
 }
 
 BlockNumber pinned_room_by_setting()

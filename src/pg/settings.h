@@ -10,4 +10,20 @@ namespace vecext::pg {
 /* Defines vecext.simd, vecext.distance_simd and vecext.storage_shortcuts. Called once, from _PG_init. */
 void define_settings();
 
+/* The two steps of define_setting(). The first returns `name` itself if no second one is needed. */
+const char *interim_setting_name(const char *name);
+void rename_interim_setting(const char *name);
+
+/* `define` is DefineCustomIntVariable() or the like, and `name` a literal.
+ *
+ * PostgreSQL 15 sorts all settings after each definition unless they are in order. That would take a tenth of a short
+ * session. So a setting first gets a name that sorts last. */
+void define_setting(auto define, const char *name, auto... arguments)
+{
+	const char *interim = interim_setting_name(name);
+	define(interim, arguments...);
+	if (interim != name)
+		rename_interim_setting(name);
+}
+
 } /* namespace vecext::pg */

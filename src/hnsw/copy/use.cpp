@@ -18,6 +18,7 @@ extern "C" {
 #include "hnsw/pages/seen_pages.h"
 #include "pages/merge_worker.h"
 #include "pg/injection.h"
+#include "pg/settings.h"
 
 namespace vecext::hnsw {
 
@@ -194,11 +195,13 @@ bool merges_early(Relation index, uint64 pending)
 
 void define_copies()
 {
-	DefineCustomIntVariable("vecext.copy_memory", "Sets the memory for the packed copies of all hnsw indexes.",
-							"-1 means up to a quarter of the memory. 0 means no copies.", &copy_memory, kCopyMemoryAuto,
-							kCopyMemoryAuto, INT_MAX, PGC_SIGHUP, GUC_UNIT_MB, nullptr, nullptr, nullptr);
-	DefineCustomBoolVariable("hnsw.debug_lean_copy", "Makes new packed copies of compact indexes lean, for tests",
-							 nullptr, &debug_lean_copy, false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomIntVariable, "vecext.copy_memory",
+					   "Sets the memory for the packed copies of all hnsw indexes.",
+					   "-1 means up to a quarter of the memory. 0 means no copies.", &copy_memory, kCopyMemoryAuto,
+					   kCopyMemoryAuto, INT_MAX, PGC_SIGHUP, GUC_UNIT_MB, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomBoolVariable, "hnsw.debug_lean_copy",
+					   "Makes new packed copies of compact indexes lean, for tests", nullptr, &debug_lean_copy, false,
+					   PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr, nullptr);
 	change_observer = &kCopyObserver;
 	RegisterXactCallback(detach_at_transaction_end, nullptr);
 }

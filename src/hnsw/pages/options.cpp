@@ -20,6 +20,7 @@ extern "C" {
 #include "hnsw/pages/opclass.h"
 #include "hnsw/pages/pgvector_settings.h"
 #include "pages/page_change.h"
+#include "pg/settings.h"
 
 namespace vecext::hnsw {
 
@@ -192,69 +193,74 @@ void define_reloptions()
 void define_hnsw_settings()
 {
 	if (!follow_pgvector<hnsw_ef_search>("hnsw.ef_search"))
-		DefineCustomIntVariable("hnsw.ef_search", "Sets the size of the dynamic candidate list for search",
-								"Valid range is 1..1000.", &hnsw_ef_search, kDefaultEfSearch, kMinEfSearch,
-								kMaxEfSearch, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+		pg::define_setting(DefineCustomIntVariable, "hnsw.ef_search",
+						   "Sets the size of the dynamic candidate list for search", "Valid range is 1..1000.",
+						   &hnsw_ef_search, kDefaultEfSearch, kMinEfSearch, kMaxEfSearch, PGC_USERSET, GUC_EXPLAIN,
+						   nullptr, nullptr, nullptr);
 	ef_search_setting = defined_setting("hnsw.ef_search");
-	DefineCustomRealVariable("hnsw.target_recall", "Sets the mean recall that searches aim at",
-							 "0 leaves it to the index's option, or to the default of 0.95.", &hnsw_target_recall, 0, 0,
-							 1, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
-	DefineCustomEnumVariable("hnsw.raise_ef_search", "Sets whether searches without a target aim at a recall of 0.95",
-							 "With \"auto\", they do unless hnsw.ef_search is set.", &raise_ef_search, kRaiseUnlessSet,
-							 raise_ef_choices, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomRealVariable, "hnsw.target_recall", "Sets the mean recall that searches aim at",
+					   "0 leaves it to the index's option, or to the default of 0.95.", &hnsw_target_recall, 0, 0, 1,
+					   PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomEnumVariable, "hnsw.raise_ef_search",
+					   "Sets whether searches without a target aim at a recall of 0.95",
+					   "With \"auto\", they do unless hnsw.ef_search is set.", &raise_ef_search, kRaiseUnlessSet,
+					   raise_ef_choices, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	if (!follow_pgvector<hnsw_iterative_scan>("hnsw.iterative_scan"))
-		DefineCustomEnumVariable("hnsw.iterative_scan", "Sets the mode for iterative scans", nullptr,
-								 &hnsw_iterative_scan, static_cast<int>(IterativeScan::kOff),
-								 hnsw_iterative_scan_choices, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+		pg::define_setting(DefineCustomEnumVariable, "hnsw.iterative_scan", "Sets the mode for iterative scans",
+						   nullptr, &hnsw_iterative_scan, static_cast<int>(IterativeScan::kOff),
+						   hnsw_iterative_scan_choices, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	if (!follow_pgvector<hnsw_max_scan_tuples>("hnsw.max_scan_tuples"))
-		DefineCustomIntVariable("hnsw.max_scan_tuples", "Sets the max number of tuples to visit for iterative scans",
-								nullptr, &hnsw_max_scan_tuples, kDefaultMaxScanTuples, 1, INT_MAX, PGC_USERSET,
-								GUC_EXPLAIN, nullptr, nullptr, nullptr);
+		pg::define_setting(DefineCustomIntVariable, "hnsw.max_scan_tuples",
+						   "Sets the max number of tuples to visit for iterative scans", nullptr, &hnsw_max_scan_tuples,
+						   kDefaultMaxScanTuples, 1, INT_MAX, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	if (!follow_pgvector<hnsw_scan_mem_multiplier>("hnsw.scan_mem_multiplier"))
-		DefineCustomRealVariable("hnsw.scan_mem_multiplier", "Sets the multiple of work_mem to use for iterative scans",
-								 nullptr, &hnsw_scan_mem_multiplier, 1, 1, 1000, PGC_USERSET, GUC_EXPLAIN, nullptr,
-								 nullptr, nullptr);
-	DefineCustomEnumVariable("hnsw.rescore", "Sets whether results found by codes are ordered by exact distances",
-							 nullptr, &hnsw_rescore, static_cast<int>(Rescore::kAuto), hnsw_rescore_choices,
-							 PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
-	DefineCustomRealVariable(
-		"hnsw.oversampling", "Sets how many candidates found by codes are measured exactly for each row returned",
-		nullptr, &hnsw_oversampling, 1, 1, 100, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
-	DefineCustomBoolVariable("hnsw.exact_search", "Makes searches of an index find the true nearest rows", nullptr,
-							 &hnsw_exact_search, false, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
-	DefineCustomBoolVariable("hnsw.use_copy", "Lets searches use the packed copy of an index", nullptr, &hnsw_use_copy,
-							 true, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
-	DefineCustomBoolVariable("hnsw.debug_build_copy", "Makes a search build a missing packed copy first, for tests",
-							 nullptr, &hnsw_debug_build_copy, false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr,
-							 nullptr);
-	DefineCustomBoolVariable(
-		"hnsw.debug_build_on_pages", "Makes a build act as if its files were not cached, for tests", nullptr,
-		&hnsw_debug_build_on_pages, false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr, nullptr);
-	DefineCustomBoolVariable("hnsw.compress_wal", "Compresses full-page images of index pages in WAL",
-							 "With LZ4, where the server has it and wal_compression is off.", &pages::compress_wal,
-							 true, PGC_SUSET, 0, nullptr, nullptr, nullptr);
+		pg::define_setting(DefineCustomRealVariable, "hnsw.scan_mem_multiplier",
+						   "Sets the multiple of work_mem to use for iterative scans", nullptr,
+						   &hnsw_scan_mem_multiplier, 1, 1, 1000, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomEnumVariable, "hnsw.rescore",
+					   "Sets whether results found by codes are ordered by exact distances", nullptr, &hnsw_rescore,
+					   static_cast<int>(Rescore::kAuto), hnsw_rescore_choices, PGC_USERSET, GUC_EXPLAIN, nullptr,
+					   nullptr, nullptr);
+	pg::define_setting(DefineCustomRealVariable, "hnsw.oversampling",
+					   "Sets how many candidates found by codes are measured exactly for each row returned", nullptr,
+					   &hnsw_oversampling, 1, 1, 100, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomBoolVariable, "hnsw.exact_search",
+					   "Makes searches of an index find the true nearest rows", nullptr, &hnsw_exact_search, false,
+					   PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomBoolVariable, "hnsw.use_copy", "Lets searches use the packed copy of an index",
+					   nullptr, &hnsw_use_copy, true, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomBoolVariable, "hnsw.debug_build_copy",
+					   "Makes a search build a missing packed copy first, for tests", nullptr, &hnsw_debug_build_copy,
+					   false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomBoolVariable, "hnsw.debug_build_on_pages",
+					   "Makes a build act as if its files were not cached, for tests", nullptr,
+					   &hnsw_debug_build_on_pages, false, PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomBoolVariable, "hnsw.compress_wal",
+					   "Compresses full-page images of index pages in WAL",
+					   "With LZ4, where the server has it and wal_compression is off.", &pages::compress_wal, true,
+					   PGC_SUSET, 0, nullptr, nullptr, nullptr);
 	MarkGUCPrefixReserved("hnsw");
 }
 
 void define_ivfflat_settings()
 {
 	if (!follow_pgvector<ivfflat_probes>("ivfflat.probes"))
-		DefineCustomIntVariable(
-			"ivfflat.probes", "Sets the number of probes",
-			"Each looks at hnsw.ef_search nodes; as many as the index has lists find exact results. "
-			"Valid range is 1..32768.",
-			&ivfflat_probes, 1, kMinLists, kMaxLists, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+		pg::define_setting(DefineCustomIntVariable, "ivfflat.probes", "Sets the number of probes",
+						   "Each looks at hnsw.ef_search nodes; as many as the index has lists find exact results. "
+						   "Valid range is 1..32768.",
+						   &ivfflat_probes, 1, kMinLists, kMaxLists, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr,
+						   nullptr);
 	if (!follow_pgvector<ivfflat_iterative_scan>("ivfflat.iterative_scan"))
-		DefineCustomEnumVariable(
-			"ivfflat.iterative_scan", "Sets the mode for iterative scans",
-			"Scans of an index made as ivfflat continue until enough rows are found: in strict order "
-			"when \"off\", else in relaxed order.",
-			&ivfflat_iterative_scan, static_cast<int>(IterativeScan::kOff), ivfflat_iterative_scan_choices, PGC_USERSET,
-			GUC_EXPLAIN, nullptr, nullptr, nullptr);
+		pg::define_setting(DefineCustomEnumVariable, "ivfflat.iterative_scan", "Sets the mode for iterative scans",
+						   "Scans of an index made as ivfflat continue until enough rows are found: in strict order "
+						   "when \"off\", else in relaxed order.",
+						   &ivfflat_iterative_scan, static_cast<int>(IterativeScan::kOff),
+						   ivfflat_iterative_scan_choices, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	if (!follow_pgvector<ivfflat_max_probes>("ivfflat.max_probes"))
-		DefineCustomIntVariable("ivfflat.max_probes", "Sets the max number of probes for iterative scans",
-								"Accepted for compatibility; has no effect.", &ivfflat_max_probes, kMaxLists, kMinLists,
-								kMaxLists, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+		pg::define_setting(DefineCustomIntVariable, "ivfflat.max_probes",
+						   "Sets the max number of probes for iterative scans",
+						   "Accepted for compatibility; has no effect.", &ivfflat_max_probes, kMaxLists, kMinLists,
+						   kMaxLists, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	MarkGUCPrefixReserved("ivfflat");
 }
 

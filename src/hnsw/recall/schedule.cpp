@@ -18,6 +18,7 @@ extern "C" {
 
 #include "hnsw/copy/build.h"
 #include "pages/merge_worker.h"
+#include "pg/settings.h"
 #include "pg/spare_shared_memory.h"
 
 namespace vecext::hnsw {
@@ -180,8 +181,9 @@ void let_index_rest(Oid index, bool is_finished)
 
 void define_measuring()
 {
-	DefineCustomBoolVariable("vecext.measure_recall", "Lets indexes measure their recall in the background", nullptr,
-							 &measures_recall, true, PGC_SUSET, 0, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomBoolVariable, "vecext.measure_recall",
+					   "Lets indexes measure their recall in the background", nullptr, &measures_recall, true,
+					   PGC_SUSET, 0, nullptr, nullptr, nullptr);
 	RegisterXactCallback(measure_at_commit, nullptr);
 }
 

@@ -11,6 +11,7 @@ extern "C" {
 
 #include "pages/opclass_guard.h"
 #include "pages/placement.h"
+#include "pg/settings.h"
 
 namespace vecext::inverted {
 
@@ -90,9 +91,10 @@ int inverted_candidates = kDefaultCandidates;
 
 void define_inverted_options()
 {
-	DefineCustomIntVariable("inverted.candidates", "Sets how many multivectors a search compares by their codes.",
-							"More give a better recall and take longer.", &inverted_candidates, kDefaultCandidates, 1,
-							kMostCandidates, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomIntVariable, "inverted.candidates",
+					   "Sets how many multivectors a search compares by their codes.",
+					   "More give a better recall and take longer.", &inverted_candidates, kDefaultCandidates, 1,
+					   kMostCandidates, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	MarkGUCPrefixReserved("inverted");
 	inverted_kind = add_reloption_kind();
 	add_int_reloption(inverted_kind, "pending_limit", "Number of rows that wait before they are merged into a segment",

@@ -21,6 +21,8 @@ extern "C" {
 #include "utils/datum.h"
 }
 
+#include "pg/settings.h"
+
 namespace vecext::pg {
 
 namespace {
@@ -124,9 +126,9 @@ void take_over_update(PlanState *node)
 
 void define_hot_updates(KeepsEntries test)
 {
-	DefineCustomBoolVariable("vecext.hot_payload_updates",
-							 "Lets an update that changes no indexed field of a payload leave the indexes alone",
-							 nullptr, &hot_payload_updates, false, PGC_USERSET, 0, nullptr, nullptr, nullptr);
+	define_setting(DefineCustomBoolVariable, "vecext.hot_payload_updates",
+				   "Lets an update that changes no indexed field of a payload leave the indexes alone", nullptr,
+				   &hot_payload_updates, false, PGC_USERSET, 0, nullptr, nullptr, nullptr);
 	entries_test = test;
 	sparing_heap = *GetHeapamTableAmRoutine();
 	sparing_heap.tuple_update = update_sparingly;

@@ -5,6 +5,8 @@
 
 #include <algorithm>
 #include <bit>
+#include <span>
+#include <utility>
 
 extern "C" {
 #include "utils/memutils.h"
@@ -17,7 +19,7 @@ namespace vecext::pg {
 
 namespace {
 
-constexpr uint32 kMaxRecentBuffers = 1u << 20;
+constexpr uint32 kFirstRecentBuffers = 256, kMaxRecentBuffers = 1u << 20;
 /* Of 16 tables, or partitions, and an index each: one more than there is room for, and
  * queries of all in turn would find every map forgotten. */
 constexpr int kRecentRelations = 32;
@@ -42,10 +44,14 @@ void allocate_map(RecentBuffers *map, uint32 size)
 {
 	auto *entries = static_cast<RecentBuffers::Entry *>(
 		MemoryContextAllocHuge(CacheMemoryContext, sizeof(RecentBuffers::Entry) * size));
-	if (map->entries != nullptr)
-		pfree(map->entries);
-	*map = {entries, size - 1, map->pins};
+	const RecentBuffers old = std::exchange(*map, {entries, size - 1, map->pins});
 	forget_entries(map);
+	if (old.entries == nullptr)
+		return;
+	for (const RecentBuffers::Entry &entry : std::span(old.entries, old.mask + 1))
+		if (entry.block != InvalidBlockNumber)
+			map->at(entry.block) = entry;
+	pfree(old.entries);
 }
 
 uint32 map_size(Relation relation)
@@ -83,11 +89,20 @@ RecentBuffers *recent_buffers(Relation relation)
 	constexpr uint64 kCheckEvery = 256;
 	if (recent->map.entries == nullptr || recent->uses++ % kCheckEvery == 0) {
 		const uint32 size = map_size(relation);
-		if (recent->map.entries == nullptr || recent->map.mask + 1 < size)
-			allocate_map(&recent->map, size);
+		if (recent->map.entries == nullptr)
+			allocate_map(&recent->map, Min(size, kFirstRecentBuffers));
+		if (recent->map.mask + 1 < size && recent->map.full_size < size) {
+			recent->map.full_size = size;
+			recent->map.pages_until_grown = kFirstRecentBuffers / 2;
+		}
 	}
 	recent->used = ++recent_clock;
 	return &recent->map;
+}
+
+void grow_recent_buffers(RecentBuffers *recent)
+{
+	allocate_map(recent, std::exchange(recent->full_size, 0));
 }
 
 void refit_recent_buffers(Relation relation)

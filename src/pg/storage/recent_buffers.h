@@ -31,17 +31,21 @@ struct RecentBuffers {
 	};
 	Entry *entries;
 	uint32 mask;
-	uint32 pins; /* by it */
+	uint32 pins;                                 /* by it */
+	uint32 full_size = 0, pages_until_grown = 0; /* see grow_recent_buffers() */
 
 	Entry &at(BlockNumber block) const { return entries[block & mask]; }
 };
 
-/* The map of a relation in this backend: made, or grown, for its present size. Null while
+/* The map of a relation in this backend: it will grow to the relation's present size. Null while
  * vecext.storage_shortcuts is off; the functions below accept that. */
 RecentBuffers *recent_buffers(Relation relation);
 
 /* Makes the next recent_buffers() look at the size, which it does only now and then. */
 void refit_recent_buffers(Relation relation);
+
+/* A map begins small, because clearing a full one would cost a short session more than its search. */
+void grow_recent_buffers(RecentBuffers *recent);
 
 /* Where the map, if there is one, says that a page is. */
 inline Buffer expected_buffer(const RecentBuffers *recent, BlockNumber block)
@@ -54,8 +58,11 @@ inline Buffer expected_buffer(const RecentBuffers *recent, BlockNumber block)
 
 inline void expect_page(RecentBuffers *recent, BlockNumber block, Buffer buffer)
 {
-	if (recent != nullptr)
-		recent->at(block) = {block, buffer};
+	if (recent == nullptr)
+		return;
+	if (unlikely(recent->pages_until_grown > 0) && --recent->pages_until_grown == 0)
+		grow_recent_buffers(recent);
+	recent->at(block) = {block, buffer};
 }
 
 /* Pins a page, the faster way if it is where the map says. PostgreSQL does not count

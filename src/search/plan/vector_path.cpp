@@ -17,6 +17,7 @@ extern "C" {
 #include "utils/plancache.h"
 }
 
+#include "pg/settings.h"
 #include "search/plan/bitmap_path.h"
 #include "search/plan/count_path.h"
 #include "search/plan/id_conditions.h"
@@ -391,12 +392,14 @@ void add_postings_paths(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
 
 void define_filtered_scan()
 {
-	DefineCustomBoolVariable("vecext.enable_filtered_scan", "Lets the planner use the node Vector Search.",
-							 "It finds as many rows as LIMIT asks for, whatever the filter.", &enable_filtered_scan,
-							 true, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
-	DefineCustomEnumVariable("vecext.filter_strategy", "How the node Vector Search goes about a filter.",
-							 "\"auto\" chooses by cost; the others are for tests and measurements.", &filter_strategy,
-							 kChooseStrategy, strategy_choices, PGC_USERSET, 0, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomBoolVariable, "vecext.enable_filtered_scan",
+					   "Lets the planner use the node Vector Search.",
+					   "It finds as many rows as LIMIT asks for, whatever the filter.", &enable_filtered_scan, true,
+					   PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomEnumVariable, "vecext.filter_strategy",
+					   "How the node Vector Search goes about a filter.",
+					   "\"auto\" chooses by cost; the others are for tests and measurements.", &filter_strategy,
+					   kChooseStrategy, strategy_choices, PGC_USERSET, 0, nullptr, nullptr, nullptr);
 	register_vector_scan();
 	RegisterCustomScanMethods(&count_scan_methods);
 	RegisterCustomScanMethods(&reorder_methods);
