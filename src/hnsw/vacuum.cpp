@@ -423,6 +423,20 @@ void repair_graph(Vacuum &vacuum)
 	move_entry_point(vacuum);
 }
 
+/* A deleted long vector may have been the only way to several short ones. The new edges can displace others, so
+ * connect_graph() must follow. */
+void find_lost_nodes(Vacuum &vacuum)
+{
+	constexpr uint64 kChangesPerDeleted = 4;
+	LostNodes lost(vacuum.writer, Min(vacuum.deleted_nodes * kChangesPerDeleted, vacuum.live_nodes),
+				   read_meta(vacuum.index).recall.removed_nodes);
+	while (lost.examine_next()) {
+		pg::vacuum_delay();
+		pages::reuse_buffers(vacuum.reuse);
+		merge_meanwhile(vacuum);
+	}
+}
+
 /* ---- pass 3: free ---- */
 
 /* Frees the deleted records of a page in one WAL record: metapage, node page. The
@@ -499,19 +513,6 @@ void free_deleted(Vacuum &vacuum)
 	pfree(values);
 }
 
-/* A deleted long vector may have been the only way to several short ones. */
-void find_lost_nodes(Vacuum &vacuum)
-{
-	constexpr uint64 kChangesPerDeleted = 4;
-	LostNodes lost(vacuum.writer, Min(vacuum.deleted_nodes * kChangesPerDeleted, vacuum.live_nodes),
-				   read_meta(vacuum.index).recall.removed_nodes);
-	while (lost.examine_next()) {
-		pg::vacuum_delay();
-		pages::reuse_buffers(vacuum.reuse);
-		merge_meanwhile(vacuum);
-	}
-}
-
 /* ---- together ---- */
 
 IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult *stats,
@@ -550,11 +551,11 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 		repair_graph(*vacuum);
 		PAUSE_POINT("repaired");
 		begin_phase(index, VacuumPhase::kConnect, 0);
+		find_lost_nodes(*vacuum);
 		connect_graph(vacuum->writer, RelationGetNumberOfBlocks(index), vacuum->without_nodes, info->strategy,
 					  vacuum->reuse);
 		PAUSE_POINT("connected");
 		free_deleted(*vacuum);
-		find_lost_nodes(*vacuum);
 	}
 	refresh_copy(vacuum->writer.graph());
 	set_deleted_count(index, 0);

@@ -95,6 +95,13 @@ SELECT step.id, v + s AS v, v + s + s AS q FROM crowd, step WHERE crowd.id = 2;
 SELECT keeps_recall('equal rows in front of near copies',
 	'TABLE crowd UNION ALL SELECT -id, v FROM halfway, generate_series(1, 10)', 'SELECT q FROM halfway', 'l2', 20, 0.95);
 
+CREATE TABLE drift AS SELECT id, ARRAY(SELECT random() - 0.5 + id / 3000.0 FROM generate_series(1, 16))::vector(16) AS v
+FROM generate_series(1, 4000) id;
+CREATE INDEX drift_v ON drift USING hnsw (v vector_ip_ops) WITH (m = 4);
+DELETE FROM drift WHERE id % 10 = 0;
+VACUUM drift;
+SELECT is_empty($$SELECT message FROM hnsw_check('drift_v')$$, 'edges to lost nodes leave no other node out of reach');
+
 CREATE TABLE trail AS SELECT (sum(noise(1)) OVER (ORDER BY i))::vector(128) AS v FROM generate_series(1, 1000) i;
 CREATE INDEX trail_v ON trail USING hnsw (v vector_l2_ops) WITH (layout = plain);
 SELECT cmp_ok(average_degree::numeric, '<', 6.0, 'points along a trail are no hubs') FROM hnsw_stats('trail_v');

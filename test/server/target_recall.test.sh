@@ -106,6 +106,10 @@ if in_long_run "large groups of near copies"; then
 		CREATE INDEX crowd_v ON crowd USING hnsw (v vector_l2_ops) WITH (copy = off); SELECT hnsw_measure('crowd_v')" >/dev/null
 	at_least "$(sql "SET hnsw.target_recall = 0.99; SELECT hnsw_recall('crowd_v', 250, 10, NULL, ARRAY(SELECT q FROM ask))")" \
 		0.965 "a target holds although a wider beam can find less"
+	sql "SELECT setseed(0.7); TRUNCATE crowd; INSERT INTO crowd SELECT v + noise() * array_fill(0.002, '{120}')::vector
+		FROM item, generate_series(1, 80) WHERE id <= 45; REINDEX INDEX crowd_v; SELECT hnsw_measure('crowd_v')" >/dev/null
+	at_least "$(sql "SET hnsw.target_recall = 0.99; SELECT hnsw_recall('crowd_v', 250, 10, NULL, ARRAY(SELECT q FROM ask))")" \
+		0.965 "and in a table with few groups"
 fi
 
 if in_long_run "a large index takes the true rows from wide walks"; then

@@ -59,15 +59,19 @@ struct GraphRecallRun::Hole {
 	}
 };
 
-/* A group ends at the last row after which the squared distance at least doubles. */
+/* A group ends at the last row after which the squared distance at least doubles. A few large clusters are the shape of
+ * the data, and queries fall into them too. So they count only if they are much tighter. */
 size_t GraphRecallRun::size_of_group(Datum value, std::span<const pages::NearRow> nearest)
 {
 	const Metric metric = graph_.handle().metric();
-	const double gap = metric == Metric::kL2 || metric == Metric::kL1 ? std::sqrt(2.0) : 2;
+	constexpr uint64 kFewestGroups = 50;
+	constexpr double kGap = 2, kGapOfFew = 32;
 	const double own = distance_between(value, value); /* not 0 by inner product */
 	double radius = 0;
 	size_t size = 0;
 	for (size_t i = 0; i < nearest.size(); i++) {
+		const double squared = i < population() / kFewestGroups ? kGap : kGapOfFew;
+		const double gap = metric == Metric::kL2 || metric == Metric::kL1 ? std::sqrt(squared) : squared;
 		if (nearest[i].distance - own > gap * radius)
 			size = i;
 		radius = std::max(radius, std::fabs(nearest[i].distance - own));
@@ -80,10 +84,7 @@ bool GraphRecallRun::find_groups(ArenaVector<RowToHide> &rows)
 {
 	constexpr uint32 kLargestGroup = 100, kTrialRows = 100, kRowsPerGrouped = 3;
 	const uint32 count = queries().size(), trial = std::min(count, kTrialRows);
-	/* A few clusters are the shape of the data, and queries fall into them too. */
-	constexpr uint64 kFewestGroups = 50;
-	pages::NearRow places[kLargestGroup];
-	const std::span room(places, std::clamp<uint64>(population() / kFewestGroups, 1, kLargestGroup));
+	pages::NearRow room[kLargestGroup];
 	const uint32 given_ef = std::exchange(ef, kLargestGroup);
 	bool are_usual = true;
 	for (uint32 query = 0, grouped = 0; are_usual && query < count; query++) {
