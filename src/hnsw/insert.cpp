@@ -19,6 +19,7 @@ extern "C" {
 #include "pages/merge_worker.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
+#include "hnsw/pages/pending_append.h"
 
 namespace vecext::hnsw {
 

@@ -132,14 +132,14 @@ struct PendingPageHeader {
 	uint32 count;           /* entries in use */
 	uint32 centre_version;  /* that the codes on this page are relative to */
 	BlockNumber value_tail; /* value page that took the last value, to try first */
-	uint32 reserved;
+	uint32 is_private;      /* hint: one backend has reserved all entries */
 };
 
 enum class PendingState : uint8 {
 	kPending = 0,
 	kWritten = 1, /* its node is in the graph but edges to it may be missing */
 	kMerged = 2,  /* found through the graph */
-	kDead = 3,    /* VACUUM removed the row */
+	kDead = 3,    /* VACUUM removed the row, or the entry is only reserved */
 };
 
 /* A row waiting to be merged. The code (pending_bits per dimension, relative to

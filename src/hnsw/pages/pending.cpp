@@ -1,5 +1,5 @@
 /*
- * pending.cpp: appending to the pending segment and searching it.
+ * pending.cpp: counting and searching the pending segment.
  */
 #include <algorithm>
 #include <cmath>
@@ -14,171 +14,6 @@
 #include "vecext/hnsw/centre_code.h"
 
 namespace vecext::hnsw {
-
-namespace {
-
-/* ---- append ---- */
-
-struct PendingCode {
-	CentreCode code;
-	uint64 *words;
-};
-
-PendingCode encode_pending(const IndexHandle *handle, const Value &value)
-{
-	const CodeSpace &space = handle->space;
-	auto *projection = static_cast<float *>(palloc(sizeof(float) * space.padded));
-	auto *wide = static_cast<float *>(palloc(sizeof(float) * space.dims));
-	PendingCode result;
-	result.words = static_cast<uint64 *>(palloc(code_bytes(space.padded, space.bits)));
-	space.project(value, projection);
-	result.code = encode_from_centre(space, kernels(), value, projection, wide, result.words);
-	return result;
-}
-
-/* The last page of the chain, exclusively locked. */
-Buffer lock_tail(Relation index, BlockNumber block)
-{
-	for (;;) {
-		if (block == InvalidBlockNumber)
-			return InvalidBuffer;
-		Buffer buffer = lock_for_change(index, block);
-		Page page = BufferGetPage(buffer);
-		if (!is_page_of_kind(page, PageKind::kPending)) {
-			/* Merged and freed since the metapage was read. */
-			UnlockReleaseBuffer(buffer);
-			return InvalidBuffer;
-		}
-		block = page_opaque(page)->next;
-		if (block == InvalidBlockNumber)
-			return buffer;
-		UnlockReleaseBuffer(buffer);
-	}
-}
-
-/* Adds an empty page behind the tail (or as the first one). Locks metapage, then
- * old tail, then the new page. */
-void extend_chain(Relation index, const IndexHandle *handle)
-{
-	Buffer meta_buffer = lock_for_change(index, kMetaBlock);
-	const IndexState &state = meta_page(BufferGetPage(meta_buffer))->state;
-	uint64 sequence = 1, first_number = state.pending_head_number;
-	BlockNumber value_tail = InvalidBlockNumber;
-	Buffer tail = InvalidBuffer;
-	if (state.pending_tail != InvalidBlockNumber) {
-		tail = lock_for_change(index, state.pending_tail);
-		const PendingPageHeader *header = pending_header(BufferGetPage(tail));
-		if (header->count < pending_capacity(handle->format) && header->centre_version == state.centre_version) {
-			/* Someone else extended the chain meanwhile. */
-			UnlockReleaseBuffer(tail);
-			UnlockReleaseBuffer(meta_buffer);
-			return;
-		}
-		sequence = header->sequence + 1;
-		first_number = header->first_number + header->count;
-		value_tail = header->value_tail;
-	}
-	Buffer fresh = new_buffer(index);
-	const BlockNumber fresh_block = BufferGetBlockNumber(fresh);
-
-	PageChange change(index, false);
-	IndexState &new_state = meta_page(change.edit(meta_buffer))->state;
-	new_state.pending_tail = fresh_block;
-	if (BufferIsValid(tail))
-		page_opaque(change.edit(tail))->next = fresh_block;
-	else
-		new_state.pending_head = fresh_block;
-	Page page = change.edit(fresh);
-	init_page(page, PageKind::kPending);
-	PendingPageHeader *header = pending_header(page);
-	*header = {
-		.sequence = sequence,
-		.first_number = first_number,
-		.count = 0,
-		.centre_version = new_state.centre_version,
-		.value_tail = value_tail,
-		.reserved = 0,
-	};
-	change.finish();
-
-	UnlockReleaseBuffer(fresh);
-	if (BufferIsValid(tail))
-		UnlockReleaseBuffer(tail);
-	UnlockReleaseBuffer(meta_buffer);
-}
-
-bool has_room(Page page, const IndexHandle *handle)
-{
-	return pending_header(page)->count < pending_capacity(handle->format) &&
-		   pending_header(page)->centre_version == handle->centre_version;
-}
-
-/* Writes value and entry in one WAL record; both pages stay locked until then. */
-uint64 append_to(Relation index, const IndexHandle *handle, Buffer tail, const RowId &row, const IndexedValue &value,
-				 std::span<const uint8> stored, const PendingCode &code)
-{
-	const BlockNumber hint = pending_header(BufferGetPage(tail))->value_tail;
-	const ValueWriter writer =
-		handle->format.values_become_nodes()
-			? begin_lone_value(index, row, value.value.data, value.bytes, handle->lone_value_offset())
-			: begin_value(index, false, row, stored.data(), stored.size(), hint);
-	PageChange change(index, false);
-	Page page = change.edit(tail);
-	const ValueRef ref = put_first_chunk(writer, change.edit(writer.place.buffer));
-	PendingPageHeader *header = pending_header(page);
-	PendingEntry *entry = pending_entry(page, handle->format, header->count);
-	*entry = {
-		.row = row,
-		.state = PendingState::kPending,
-		.killed = 0,
-		.value_block = ref.block,
-		.value_item = ref.item,
-		.reserved = 0,
-		.norm = value.value.norm,
-		.node = kNoNode,
-		.error = code.code.error,
-		.add = code.code.factors.add,
-		.scale = code.code.factors.scale,
-		.value_taken = 0,
-	};
-	if (handle->has_space())
-		memcpy(pending_code(entry), code.words, code_bytes(handle->space.padded, handle->space.bits));
-	header->count++;
-	header->value_tail = ref.block;
-	const uint64 number = header->first_number + header->count;
-	change.finish();
-	end_value(writer);
-	return number;
-}
-
-} /* namespace */
-
-uint64 append_pending(Relation index, const IndexHandle *handle, const RowId &row, const IndexedValue &value)
-{
-	const std::span<const uint8> stored = stored_form(handle->format, value);
-	PendingCode code = {};
-	if (handle->has_space())
-		code = encode_pending(handle, value.value);
-	for (;;) {
-		const MetaPage meta = read_meta(index);
-		if (meta.state.centre_version != handle->centre_version) {
-			/* The first merge fixed the centre; encode anew. */
-			handle = cached_handle(index, meta);
-			return append_pending(index, handle, row, value);
-		}
-		Buffer tail = lock_tail(index, meta.state.pending_tail);
-		if (BufferIsValid(tail) && has_room(BufferGetPage(tail), handle)) {
-			const uint64 number = append_to(index, handle, tail, row, value, stored, code);
-			UnlockReleaseBuffer(tail);
-			return number - meta.state.pending_head_number;
-		}
-		if (BufferIsValid(tail))
-			UnlockReleaseBuffer(tail);
-		PAUSE_POINT("pending full");
-		extend_chain(index, handle);
-		CHECK_FOR_INTERRUPTS();
-	}
-}
 
 uint64 pending_rows(Relation index, const IndexState &state, const IndexFormat &)
 {
@@ -201,8 +36,6 @@ uint64 count_pending(Relation index)
 }
 
 namespace {
-
-/* ---- search ---- */
 
 /* How many standard deviations an estimate is trusted to. A miss costs one result
  * out of place, not one lost: the row is found again once merged. */

@@ -4,7 +4,7 @@
  *
  * Like GIN's pending list and like a search engine's appendable segment. An
  * insert appends an entry (row id, code, reference to the value on a value page)
- * to the last page of a chain, under that page's lock alone. Scans score all
+ * to a chain of pages (pending_append.h). Scans score all
  * entries by their codes and the best of them exactly; merge.cpp moves entries
  * into the graph, page by page from the head of the chain.
  *
@@ -22,10 +22,7 @@
 
 namespace vecext::hnsw {
 
-/* Appends a row. Returns the number of rows now pending. */
-uint64 append_pending(Relation index, const IndexHandle *handle, const RowId &row, const IndexedValue &value);
-
-/* Rows pending, as the chain's ends say (dead and merged ones included). */
+/* Rows pending, as the chain's ends say (dead, merged and reserved entries included). */
 uint64 pending_rows(Relation index, const IndexState &state, const IndexFormat &format);
 uint64 count_pending(Relation index);
 

@@ -67,6 +67,7 @@ bool drop_page(Merge &merge, BlockNumber block, uint32 count)
 			header->count = 0;
 			header->centre_version = state.centre_version;
 			header->value_tail = InvalidBlockNumber;
+			header->is_private = 0;
 		} else {
 			state.pending_head = page_opaque(page)->next;
 			init_page(page, PageKind::kFree);
