@@ -24,6 +24,7 @@ extern "C" {
 #include "search/plan/join_keys.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/missed_rows.h"
+#include "search/plan/parallel_lateral.h"
 #include "search/plan/range_estimate.h"
 #include "search/plan/rows_wanted.h"
 #include "search/plan/shared_conditions.h"
@@ -407,6 +408,7 @@ void define_filtered_scan()
 
 void add_search_paths(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte)
 {
+	share_lateral_searches(root, rel, rte);
 	if (!is_plain_table(rel, rte) || IS_DUMMY_REL(rel))
 		return;
 	add_id_paths(root, rel);

@@ -303,11 +303,14 @@ IndexOptInfo *index_of_path(const Path *path)
 		->form.index;
 }
 
+bool is_vector_path(const Path *path)
+{
+	return IsA(path, CustomPath) && reinterpret_cast<const CustomPath *>(path)->methods == &path_methods;
+}
+
 bool is_ordered_graph_path(const Path *path)
 {
-	const auto *custom = reinterpret_cast<const CustomPath *>(path);
-	return IsA(path, CustomPath) && custom->methods == &path_methods && path->pathkeys != NIL &&
-		   is_approximate(index_of_path(path));
+	return is_vector_path(path) && path->pathkeys != NIL && is_approximate(index_of_path(path));
 }
 
 } /* namespace vecext::search */

@@ -11,6 +11,7 @@ namespace vecext::search {
 /* A path without rows and costs. The goal and the filter must live as long as the path. */
 CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &filter);
 
+bool is_vector_path(const Path *path);
 bool is_ordered_graph_path(const Path *path);
 
 /* Of a path that make_vector_path() made. */
