@@ -35,7 +35,10 @@ def load(comparison: Comparison, server: Server) -> None:
         ALTER TABLE items ENABLE ROW LEVEL SECURITY;
         CREATE POLICY permitted ON items""")
     server.run("VACUUM ANALYZE access")
+    # This build is not measured. With the stock memory, pgvector would take an hour for a large set.
+    server.run("SET maintenance_work_mem = '2GB'")
     server.build(comparison.graph)
+    server.run("RESET maintenance_work_mem")
     server.prewarm()
 
 

@@ -1,9 +1,12 @@
 """Writes real embeddings as the set text384: Debian's package descriptions by all-MiniLM-L6-v2.
 
-The descriptions come from apt's package lists, and the model (Apache 2.0) from Hugging Face.
+The descriptions come from apt's package lists, and the model (Apache 2.0) from Hugging Face. There are about 60,000
+one-line descriptions. A larger set goes on with phrases from the long ones.
 """
 
+import re
 import subprocess
+from pathlib import Path
 
 import numpy as np
 import onnxruntime
@@ -12,17 +15,35 @@ from huggingface_hub import hf_hub_download
 from matrices import Matrix, write_matrix
 from tokenizers import Tokenizer
 
+from bench.text.descriptions import descriptions
+
 MODEL = "Xenova/all-MiniLM-L6-v2"
 DIMENSIONS, MOST_TOKENS, BATCH = 384, 64, 128
 
 
-def descriptions(count: int, seed: int) -> list[str]:
+def summaries() -> set[str]:
     listing = subprocess.run(["apt-cache", "dumpavail"], capture_output=True, text=True, check=True).stdout
     label = "Description: "
-    texts = sorted({line.removeprefix(label) for line in listing.splitlines() if line.startswith(label)})
+    return {line.removeprefix(label) for line in listing.splitlines() if line.startswith(label)}
+
+
+def phrases(lists: Path) -> set[str]:
+    """Each has three words, which keeps the time to embed them short."""
+    return {phrase for text in descriptions(lists, "en") for phrase in re.findall(r"\b[a-z]+ [a-z]+ [a-z]+\b", text)}
+
+
+def shuffled(texts: set[str], seed: int) -> list[str]:
+    in_order = sorted(texts)
+    return [in_order[i] for i in np.random.default_rng(seed).permutation(len(in_order))]
+
+
+def choose_texts(count: int, lists: Path, seed: int) -> list[str]:
+    texts = shuffled(summaries(), seed)
     if len(texts) < count:
-        raise SystemExit(f"apt knows {len(texts)} package descriptions, but {count} are needed")
-    return [texts[i] for i in np.random.default_rng(seed).permutation(len(texts))[:count]]
+        texts += shuffled(phrases(lists) - set(texts), seed)
+    if len(texts) < count:
+        raise SystemExit(f"Debian's descriptions give {len(texts)} texts, but {count} are needed")
+    return texts[:count]
 
 
 def embed(texts: list[str]) -> Matrix:
@@ -44,7 +65,7 @@ def embed(texts: list[str]) -> Matrix:
 
 def main() -> None:
     options = read_set_arguments(__doc__)
-    vectors = embed(descriptions(options.query_rows + options.rows, options.seed))
+    vectors = embed(choose_texts(options.query_rows + options.rows, options.base.parent / "descriptions", options.seed))
     write_matrix(options.queries, vectors[: options.query_rows])
     write_matrix(options.base, vectors[options.query_rows :])
 

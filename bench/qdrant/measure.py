@@ -6,6 +6,7 @@ The sides take turns, and the median of the rounds counts. Both have default set
 """
 
 import os
+import re
 import statistics
 import sys
 from collections.abc import Callable, Sequence
@@ -40,6 +41,8 @@ def compare(sides: Sequence[Side], name: str, read: Callable[[int], Step]) -> No
 def main() -> None:
     vectors, queries = (read_matrix(Path(name)) for name in sys.argv[1:])
     reads = shop.reads(queries, len(vectors))
+    if not (chosen := [name for name in reads if re.search(os.environ.get("ONLY", ""), name)]):
+        raise SystemExit(f"ONLY matches none of these reads: {'; '.join(reads)}")
     with both_sides() as sides:
         for side in sides:
             say(f"loading {side.name}")
@@ -49,8 +52,8 @@ def main() -> None:
                 milliseconds_each(side, [reads["search"](i) for i in range(len(vectors) // 25)])
         for side in reversed(sides):
             side.settle(60)  # autovacuum looks at every table once a minute
-        for name, read in reads.items():
-            compare(sides, name, read)
+        for name in chosen:
+            compare(sides, name, reads[name])
 
 
 if __name__ == "__main__":

@@ -12,10 +12,11 @@ scenario_requests() {
 
 ## qdrant            CPU time of each kind of read beside Qdrant's engine; 50,000 x 768 with payloads
 ##                     QDRANT_URL=address QDRANT_PID=process compares with a server on this machine instead
+##                     ONLY=pattern chooses reads by a regular expression
 scenario_qdrant() {
 	use_set c768 50000
 	make_vectors
-	beside_qdrant measure.py "$BASE" "$QUERY_FILE"
+	ONLY=$ONLY beside_qdrant measure.py "$BASE" "$QUERY_FILE"
 }
 
 ## cliffs            the random reads of test/compare/qdrant that cost most beside Qdrant; 20,000 points
