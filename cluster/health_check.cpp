@@ -5,6 +5,7 @@
 
 #include <stdexcept>
 
+#include "address_file.h"
 #include "base/http_client/client.h"
 
 namespace vecext {
@@ -13,22 +14,12 @@ namespace {
 
 constexpr std::chrono::seconds kHealthTimeout{4};
 
-std::string host_to_call(const std::string &host)
-{
-	if (host.empty() || host == "0.0.0.0")
-		return "127.0.0.1";
-	if (host == "::" || host == "[::]")
-		return "[::1]";
-	return host.find(':') == std::string::npos || host.starts_with('[') ? host : "[" + host + "]";
-}
-
 } /* namespace */
 
 void check_health(const config::Settings &settings)
 {
 	const config::ServiceSettings &service = settings.service;
-	const std::string url = (service.enable_tls ? "https://" : "http://") + host_to_call(service.host) + ":" +
-							std::to_string(service.http_port) + "/readyz";
+	const std::string url = local_url(service.host, service.http_port, service.enable_tls) + "/readyz";
 	http_client::Certificates certificates;
 	if (service.enable_tls && service.verify_https_client_certificate)
 		certificates = {"", settings.tls.cert, settings.tls.key};

@@ -19,6 +19,7 @@
 #include <string>
 #include <thread>
 
+#include "address_file.h"
 #include "config/load.h"
 #include "config/version.h"
 #include "consensus/options.h"
@@ -146,10 +147,12 @@ void serve(const config::Settings &settings, const sigset_t &signals)
 	std::optional<EndOnSignal> start(std::in_place, signals, [] { return 0; });
 	Node node(settings);
 	start.reset();
+	std::optional<AddressFile> addresses(std::in_place, settings.storage.storage_path, node.addresses());
 	write_init_file();
 	spdlog::info("vecextd {} is ready (API of Qdrant {})", config::kVersion, config::kApiVersion);
 	const int received = await_signal(signals);
 	spdlog::info("signal {}: finishing requests", received);
+	addresses.reset();
 	node.stop();
 	spdlog::info("stopped");
 }

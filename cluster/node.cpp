@@ -560,6 +560,8 @@ std::string Node::start_postgres()
 	postgres::UpgradeWorkspace(options.directory).settle();
 	postgres_ = std::make_unique<postgres::EmbeddedServer>(std::move(options));
 	const std::string conninfo = postgres_->start();
+	addresses_.socket_directory = postgres_->files().socket();
+	addresses_.sql_port = postgres.listen_port;
 	disk_->watch(*postgres_, conninfo);
 	postgres::update_extension(conninfo);
 	postgres::create_api_role(conninfo);
@@ -593,7 +595,8 @@ void Node::open_collections(const std::string &conninfo)
 	settings.resharding_enabled = settings_.cluster.resharding_enabled;
 	settings.drives_resharding = settings_.cluster.drive_resharding;
 	settings.upkeep = {settings_.cluster.auto_heal_after, settings_.cluster.auto_rebalance};
-	settings.sql = {settings_.postgres.cluster_sql, postgres_ ? postgres_->api_socket() : ""};
+	settings.sql = {settings_.postgres.cluster_sql,
+					postgres_ ? postgres_->files().for_server(postgres_->api_socket()) : ""};
 	settings.api_pool = postgres::make_api_pool(settings_of_pool, settings_.postgres.api_url);
 	toc_ = std::make_shared<collection::TableOfContent>(pool_, std::move(settings), network_, replication_);
 }
@@ -626,6 +629,7 @@ void Node::start_http()
 		 [router](const api::http::Request &request) { return router->change_patience(request); },
 		 [router](const api::http::Request &head, auto length) { return router->admit_upload(head, length); },
 		 /* has_probes */ true});
+	addresses_.url = local_url(settings.host, port, settings.enable_tls);
 	spdlog::info("REST API listens on {}:{}{}", settings.host, port, settings.enable_tls ? " (TLS)" : "");
 	if (settings.metrics_port) {
 		const auto metrics =
@@ -669,6 +673,7 @@ void Node::start_grpc()
 	options.tls = settings_.service.enable_tls ? &tls : nullptr;
 	grpc_ = std::make_unique<api::grpc::Server>(
 		options, std::make_shared<const api::grpc::Router>(std::move(methods), authenticator_, requests_, audit_log_));
+	addresses_.grpc_port = grpc_->port();
 	spdlog::info("gRPC API listens on {}:{}{}", options.host, grpc_->port(), options.tls ? " (TLS)" : "");
 }
 

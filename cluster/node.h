@@ -6,6 +6,7 @@
 
 #include <memory>
 
+#include "address_file.h"
 #include "api/grpc/server.h"
 #include "api/http/server.h"
 #include "api/rest/service.h"
@@ -53,6 +54,8 @@ public:
 	/* Lets running requests end, then shuts PostgreSQL down. */
 	void stop();
 
+	const Addresses &addresses() const { return addresses_; }
+
 private:
 	void start_alone();
 	void start_as_peer();
@@ -89,6 +92,7 @@ private:
 	std::shared_ptr<scheduling::RequestMemory> request_memory_;
 	std::unique_ptr<api::http::Server> http_;
 	std::unique_ptr<api::grpc::Server> grpc_;
+	Addresses addresses_;
 };
 
 } /* namespace vecext */

@@ -12,6 +12,7 @@
 #include <filesystem>
 #include <sstream>
 
+#include "base/process/bundle.h"
 #include "consensus/bolt_file.h"
 #include "consensus/etcd_names.h"
 #include "logging/log.h"
@@ -39,6 +40,9 @@ std::string find_etcd(const std::string &wanted)
 			throw std::runtime_error("cluster.etcd_bin: " + wanted + " is not a program");
 		return std::filesystem::absolute(wanted);
 	}
+	if (const std::string bundle = process::bundle_directory();
+		!bundle.empty() && is_program(bundle + "/lib/vecext/etcd"))
+		return bundle + "/lib/vecext/etcd";
 	const char *path = getenv("PATH");
 	std::istringstream directories(std::string("/usr/bin:") + (path ? path : ""));
 	for (std::string directory; std::getline(directories, directory, ':');)

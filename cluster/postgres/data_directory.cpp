@@ -206,6 +206,7 @@ DataDirectory::DataDirectory(const std::string &directory, const Installation &i
 	data_ = base_ + "/data";
 	socket_ = base_ + "/socket";
 	make_private(base_);
+	is_behind_closed_folder_ = user_ && !process::can_enter(*user_, base_);
 	if (!fs::exists(data_ + "/PG_VERSION", error))
 		make(installation, format);
 	check_version(installation);
@@ -222,6 +223,21 @@ DataDirectory::~DataDirectory()
 	rmdir(socket_.c_str());
 }
 
+std::string DataDirectory::for_server(const std::string &path) const
+{
+	return is_behind_closed_folder_ && path.starts_with(base_ + "/")
+			   ? process::kPassedDirectory + path.substr(base_.size())
+			   : path;
+}
+
+process::ChildSpec DataDirectory::child(std::vector<std::string> arguments, const std::string &directory) const
+{
+	return {.arguments = std::move(arguments),
+			.directory = is_behind_closed_folder_ ? base_ : directory,
+			.user = user_,
+			.passes_directory = is_behind_closed_folder_};
+}
+
 void DataDirectory::make(const Installation &installation, const DataFormat &format) const
 {
 	remove_unfinished(base_);
@@ -230,14 +246,14 @@ void DataDirectory::make(const Installation &installation, const DataFormat &for
 	std::error_code error;
 	const uint64_t segment =
 		format.wal_segment_mb ? format.wal_segment_mb : wal_segment_megabytes(DiskSpace::at(base_).total);
-	std::vector<std::string> command({installation.bin_dir + "/initdb", "--pgdata=" + fresh, "--username=postgres",
-									  "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8",
+	std::vector<std::string> command({installation.bin_dir + "/initdb", "--pgdata=" + for_server(fresh),
+									  "--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8",
 									  "--wal-segsize=" + std::to_string(segment)});
 	if (format.has_checksums)
 		command.emplace_back("--data-checksums");
 	else if (is_newer(installation, "17"))
 		command.emplace_back("--no-data-checksums");
-	const process::Outcome outcome = process::run_with_user_name({command, base_, user_});
+	const process::Outcome outcome = process::run_with_user_name(child(command, base_));
 	if (outcome.status != 0)
 		fail("initdb ended with " + process::describe_status(outcome.status) + ":\n" + outcome.output);
 	fs::rename(fresh, data_, error);

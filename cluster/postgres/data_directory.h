@@ -6,6 +6,9 @@
  *     DIRECTORY/socket    for its owner and root only; in /tmp when the path is too
  *                         long for a socket or has a comma
  *
+ * Under root, a folder above DIRECTORY may be closed to the server's user, as /root is. The server
+ * then reaches its files through a descriptor that it inherits, and no mode has to change.
+ *
  * data/vecext.conf has our settings, written at each start; ALTER SYSTEM goes before
  * it, and postgresql.conf is the administrator's apart from one include line.
  */
@@ -15,6 +18,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/process/child.h"
 #include "postgres/installation.h"
@@ -79,6 +83,12 @@ public:
 	/* Tells processes of a server whose postmaster is gone to end at once. */
 	void end_orphans() const;
 
+	/* How the server's processes must name a path. */
+	std::string for_server(const std::string &path) const;
+
+	/* Runs a program of the server, which is given paths by for_server(). */
+	process::ChildSpec child(std::vector<std::string> arguments, const std::string &directory) const;
+
 	const std::optional<process::User> &user() const { return user_; }
 	const std::string &base() const { return base_; } /* DIRECTORY, absolute */
 	const std::string &data() const { return data_; }
@@ -93,6 +103,7 @@ private:
 
 	std::string base_, data_, socket_, socket_name_;
 	std::optional<process::User> user_;
+	bool is_behind_closed_folder_ = false;
 };
 
 } /* namespace vecext::postgres */

@@ -48,6 +48,8 @@ uint64_t DiskSpace::headroom() const
 DiskReserve::DiskReserve(std::string path)
 	: path_(std::move(path)), held_(allocated_bytes(path_)), size_(std::max(held_, kLeastReserve))
 {
+	if (access((path_ + ".off").c_str(), F_OK) == 0)
+		held_ = size_ = 0;
 }
 
 bool DiskReserve::is_needed(const DiskSpace &disk) const
@@ -70,6 +72,8 @@ void DiskReserve::release()
 
 void DiskReserve::refill(const DiskSpace &disk)
 {
+	if (size_ == 0)
+		return;
 	size_ = std::max(size_, std::min(disk.total / 16, kMostReserve));
 	struct stat found {}; /* an operator may have deleted or emptied it */
 	held_ = lstat(path_.c_str(), &found) == 0 ? std::min<uint64_t>(held_, found.st_size) : 0;

@@ -3,6 +3,7 @@
  *
  * PostgreSQL cannot start, delete or even read for long without writing a little. The file stays
  * when the process ends, because a disk can also fill between two starts. Not for several threads.
+ * There is no reserve if the file PATH.off exists at the start.
  */
 #pragma once
 

@@ -220,9 +220,10 @@ bool EmbeddedServer::run_once()
 			files_->remove_stale_locks();
 			std::vector<std::string> command = tcp_->arguments();
 			command.insert(command.begin(),
-						   {installation_.bin_dir + "/postgres", "-D", files_->data(), "-c",
-							"unix_socket_directories=" + files_->socket(), "-c", "unix_socket_permissions=0700"});
-			child = process::spawn({command, files_->data(), user_});
+						   {installation_.bin_dir + "/postgres", "-D", files_->for_server(files_->data()), "-c",
+							"unix_socket_directories=" + files_->for_server(files_->socket()), "-c",
+							"unix_socket_permissions=0700"});
+			child = process::spawn(files_->child(command, files_->data()));
 		} catch (const std::exception &error) {
 			last_log_ = error.what();
 			spdlog::error("PostgreSQL: {}", error.what());

@@ -54,6 +54,7 @@ public:
 	State state() const;
 
 	const std::string &conninfo() const { return conninfo_; } /* after start() */
+	const DataDirectory &files() const { return *files_; }    /* the same */
 
 	/* After start(): a path for vecextd's own socket. Only the server's user can reach it. */
 	std::string api_socket() const { return files_->socket() + "/vecextd.sock"; }

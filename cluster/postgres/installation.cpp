@@ -13,6 +13,7 @@
 #include <stdexcept>
 #include <vector>
 
+#include "base/process/bundle.h"
 #include "base/process/child.h"
 
 namespace vecext::postgres {
@@ -53,12 +54,12 @@ std::string directory_of_pg_config()
 	return {};
 }
 
-/* /usr/lib/postgresql/16/bin before /usr/lib/postgresql/15/bin. */
-std::vector<std::string> packaged_directories()
+/* PREFIX/lib/postgresql/16/bin before PREFIX/lib/postgresql/15/bin. */
+std::vector<std::string> packaged_directories(const std::string &prefix)
 {
 	std::vector<std::pair<int, std::string>> found;
 	std::error_code error;
-	for (const auto &entry : fs::directory_iterator("/usr/lib/postgresql", error)) {
+	for (const auto &entry : fs::directory_iterator(prefix + "/lib/postgresql", error)) {
 		const std::string name = entry.path().filename();
 		int version = 0;
 		std::from_chars(name.data(), name.data() + name.size(), version);
@@ -84,10 +85,11 @@ std::string major_version(const std::string &bin_dir)
 /* Each once; one that does not run is as good as none. */
 std::vector<Installation> all_installations()
 {
-	std::vector<std::string> candidates{directory_of_pg_config()};
-	for (auto *more : {&directories_of_path, &packaged_directories})
-		for (std::string &directory : more())
-			candidates.push_back(std::move(directory));
+	const std::string bundle = process::bundle_directory();
+	std::vector<std::string> candidates = bundle.empty() ? std::vector<std::string>() : packaged_directories(bundle);
+	for (const auto &more :
+		 {std::vector{directory_of_pg_config()}, directories_of_path(), packaged_directories("/usr")})
+		candidates.insert(candidates.end(), more.begin(), more.end());
 	std::vector<Installation> found;
 	for (const std::string &directory : candidates) {
 		const auto is_known = [&](const Installation &other) { return other.bin_dir == directory; };

@@ -66,11 +66,11 @@ std::vector<std::string> TcpAccess::arguments() const
 {
 	std::vector<std::string> all{"--listen_addresses=" + options_.host, "--port=" + std::to_string(options_.port)};
 	if (!options_.host.empty())
-		all.push_back("--hba_file=" + rules_);
-	if (options_.tls)
-		all.insert(all.end(), {"--ssl=on", "--ssl_cert_file=" + identity_, "--ssl_key_file=" + identity_});
+		all.push_back("--hba_file=" + directory_.for_server(rules_));
+	if (const std::string identity = directory_.for_server(identity_); options_.tls)
+		all.insert(all.end(), {"--ssl=on", "--ssl_cert_file=" + identity, "--ssl_key_file=" + identity});
 	if (verifies_clients(options_))
-		all.push_back("--ssl_ca_file=" + authority_);
+		all.push_back("--ssl_ca_file=" + directory_.for_server(authority_));
 	return all;
 }
 

@@ -5,6 +5,7 @@
 
 #include <curl/curl.h>
 #include <fmt/core.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cctype>
@@ -129,6 +130,19 @@ void set_callbacks(Exchange *exchange)
 	curl_easy_setopt(handle, CURLOPT_NOPROGRESS, 0L);
 }
 
+/* A bundled libcurl expects Debian's file of authorities, which other systems have elsewhere. */
+void find_system_authorities(CURL *handle)
+{
+	const char *built_in = nullptr;
+	if (curl_easy_getinfo(handle, CURLINFO_CAINFO, &built_in) != CURLE_OK || !built_in || access(built_in, F_OK) == 0)
+		return;
+	for (const char *file : {"/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"})
+		if (access(file, R_OK) == 0) {
+			curl_easy_setopt(handle, CURLOPT_CAINFO, file);
+			return;
+		}
+}
+
 void set_connection(CURL *handle, const Certificates &certificates)
 {
 	curl_easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "http,https");
@@ -142,6 +156,8 @@ void set_connection(CURL *handle, const Certificates &certificates)
 	curl_easy_setopt(handle, CURLOPT_UPLOAD_BUFFERSIZE, kTransferBufferBytes);
 	if (!certificates.authority.empty()) /* the system's stay in force through CURLOPT_CAPATH */
 		curl_easy_setopt(handle, CURLOPT_CAINFO, certificates.authority.c_str());
+	else
+		find_system_authorities(handle);
 	if (!certificates.certificate.empty()) {
 		curl_easy_setopt(handle, CURLOPT_SSLCERT, certificates.certificate.c_str());
 		curl_easy_setopt(handle, CURLOPT_SSLKEY, certificates.key.c_str());

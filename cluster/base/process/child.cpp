@@ -82,15 +82,29 @@ void die_with(pid_t parent, int death_signal)
 		_exit(0);
 }
 
+/* Opens kPassedDirectory. Returns `report`, which may have had to make way. */
+int pass_directory(int directory, int report)
+{
+	constexpr int kPassed = 3;
+	if (report == kPassed)
+		report = fcntl(report, F_DUPFD_CLOEXEC, kPassed + 1);
+	if (dup2(directory, kPassed) < 0 || fcntl(kPassed, F_SETFD, 0) != 0)
+		give_up(report, Failure::kDirectory);
+	return report;
+}
+
 [[noreturn]] void become(const ChildSpec &spec, char *const *arguments, char *const *environment, int output,
 						 int report, pid_t parent)
 {
 	setsid();
 	reset_signals();
+	const int passed = spec.passes_directory ? open(spec.directory.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW) : -1;
+	if (spec.passes_directory && passed < 0)
+		give_up(report, Failure::kDirectory);
 	if (spec.user)
 		take_user(*spec.user, report);
 	die_with(parent, spec.death_signal);
-	if (chdir(spec.directory.c_str()) != 0)
+	if (chdir(spec.passes_directory ? "/" : spec.directory.c_str()) != 0)
 		give_up(report, Failure::kDirectory);
 	const int nothing = open("/dev/null", O_RDONLY);
 	dup2(nothing, STDIN_FILENO);
@@ -98,6 +112,8 @@ void die_with(pid_t parent, int death_signal)
 	dup2(output, STDERR_FILENO);
 	/* Libraries open some sockets without O_CLOEXEC; a child that kept one would keep its connection open. */
 	close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+	if (spec.passes_directory)
+		report = pass_directory(passed, report);
 	execve(arguments[0], arguments, environment);
 	give_up(report, Failure::kProgram);
 }
@@ -215,6 +231,22 @@ std::optional<User> unprivileged_user(const std::string &wanted, const std::stri
 	if (!user)
 		throw std::runtime_error("there is no user " + name + " to run " + server + " as; set postgres.user");
 	return user;
+}
+
+/* It tries, because the modes do not tell of access control lists. */
+bool can_enter(const User &user, const std::string &directory)
+{
+	const pid_t pid = fork();
+	if (pid < 0)
+		throw std::system_error(errno, std::generic_category(), "fork");
+	if (pid == 0) {
+		take_user(user, -1);
+		_exit(chdir(directory.c_str()) == 0 ? 0 : 1);
+	}
+	int status = 0;
+	while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+	}
+	return status == 0;
 }
 
 Child spawn(const ChildSpec &spec)

@@ -30,6 +30,11 @@ std::optional<std::string> user_name(uid_t uid);
  * Unset when we are not root. Throws std::runtime_error, naming `server`, for an unknown user. */
 std::optional<User> unprivileged_user(const std::string &wanted, const std::string &server);
 
+/* Whether the user can reach the directory by its path. Only for root. */
+bool can_enter(const User &user, const std::string &directory);
+
+inline constexpr char kPassedDirectory[] = "/proc/self/fd/3";
+
 struct ChildSpec {
 	std::vector<std::string> arguments; /* the program first, with its path */
 	std::string directory;              /* to start in */
@@ -37,6 +42,10 @@ struct ChildSpec {
 
 	int death_signal = SIGQUIT;
 	std::optional<std::vector<std::string>> environment{}; /* "NAME=value"; unset: ours */
+
+	/* The child starts in "/" instead, and it and its children reach `directory` as kPassedDirectory.
+	 * That works even if a folder above it is closed to their user. */
+	bool passes_directory = false;
 };
 
 struct Child {

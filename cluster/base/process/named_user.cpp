@@ -44,7 +44,8 @@ Outcome run_with_user_name(ChildSpec spec)
 		return run(spec);
 	const std::string path = spec.directory + "/.passwd";
 	write_passwd(path, uid, spec.user ? spec.user->gid : getegid());
-	spec.environment = environment_with_passwd(path);
+	spec.environment =
+		environment_with_passwd(spec.passes_directory ? kPassedDirectory + std::string("/.passwd") : path);
 	Outcome outcome = run(spec);
 	unlink(path.c_str());
 	if (outcome.status != 0 && outcome.output.find("cannot be preloaded") != std::string::npos)

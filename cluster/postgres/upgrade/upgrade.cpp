@@ -104,6 +104,9 @@ private:
 				throw std::runtime_error(
 					fmt::format("pg_upgrade would pass the {} in {} to a shell. Rename the folder for the upgrade",
 								path[at], path));
+		/* pg_upgrade needs the real paths. This throws, with the cure, if its user cannot enter them. */
+		const auto user = process::unprivileged_user(server_.user, "PostgreSQL");
+		process::run({{from_.bin_dir + "/postgres", "--version"}, workspace_.base(), user});
 		if (const std::string kept = workspace_.kept(from_.version); fs::exists(fs::symlink_status(kept)))
 			throw std::runtime_error(kept + " exists, but the old files need that name. Move it away");
 		if (!is_plain_subfolder(data, workspace_.base()))
