@@ -87,6 +87,18 @@ ifeq ($(GPU),yes)
 endif
 	@cluster/packaging/build.sh
 
+.PHONY: wheel bundle
+wheel: ## Build a Python wheel with PostgreSQL, the extension and the sidecar, build/dist/*.whl
+	@.ci/deps.sh packages-build.txt packages-bundle.txt
+	@$(MAKE) --no-print-directory all
+	@$(MAKE) --no-print-directory cluster
+	@cluster/packaging/wheel/backend.py $(BUILD)/dist
+bundle: ## Build a tarball of the same programs and etcd, which runs from any folder, build/dist/*.tar.gz
+	@.ci/deps.sh packages-build.txt packages-bundle.txt packages-cluster.txt
+	@$(MAKE) --no-print-directory all
+	@$(MAKE) --no-print-directory cluster
+	@cluster/packaging/wheel/bundle.py $(BUILD)/dist
+
 .PHONY: quickstart
 quickstart: ## Build, start PostgreSQL and sidecar in ./storage, load data and search it
 	@.ci/deps.sh packages-build.txt

@@ -1,4 +1,5 @@
-# release.yml: a tag vVERSION publishes the Debian packages, the images, the Helm chart and the archive for PGXN.
+# release.yml: a tag vVERSION publishes the Debian packages, the images, the wheels, the tarballs, the Helm chart
+# and the archive for PGXN.
 # Cosign signs them with this workflow's identity, so there is no key or secret to set up.
 name: Release
 
@@ -61,8 +62,36 @@ jobs:
           compression-level: 0
           retention-days: 3
 
+  bundle:
+    needs: names
+    strategy:
+      matrix:
+        arch: [amd64, arm64]
+    runs-on: ${{ matrix.arch == 'arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # Debian 12 decides the version of PostgreSQL, and the oldest glibc that will do.
+      - name: Build the wheel and the tarball, and collect their libraries' sources
+        run: docker run --rm --volume "$PWD:/source" --workdir /source debian:bookworm cluster/packaging/release/bundle.sh
+      - name: Try them on Ubuntu
+        run: |
+          python3 -m venv "$RUNNER_TEMP/wheel"
+          "$RUNNER_TEMP/wheel/bin/pip" install --no-index build/dist/*.whl
+          "$RUNNER_TEMP/wheel/bin/python" test/e2e/wheel/first_answer.py "$RUNNER_TEMP/storage"
+          tar -C "$RUNNER_TEMP" -xf build/dist/*.tar.gz
+          "$RUNNER_TEMP"/vecext-*/bin/vecextd --version
+      - uses: actions/upload-artifact@v4
+        with:
+          name: bundle-${{ matrix.arch }}
+          path: build/dist
+          compression-level: 0
+          retention-days: 3
+
   publish:
-    needs: [names, build]
+    needs: [names, build, bundle]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:
@@ -86,7 +115,7 @@ jobs:
       - name: Collect the files
         run: |
           mkdir build/release
-          for part in build/parts/pg* build/parts/vecextd-*; do mv "$part"/* build/release; done
+          for part in build/parts/pg* build/parts/vecextd-* build/parts/bundle-*; do mv "$part"/* build/release; done
           git archive --prefix "vecext-$VERSION/" --output "build/release/vecext-$VERSION.zip" HEAD
 
       - name: Build the chart
@@ -98,7 +127,7 @@ jobs:
       - name: Sign the files
         working-directory: build/release
         run: |
-          sha256sum -- *.deb *.tgz *.zip >SHA256SUMS
+          sha256sum -- *.deb *.tgz *.zip *.whl *.tar.gz *.tar >SHA256SUMS
           cosign sign-blob --yes --bundle SHA256SUMS.bundle SHA256SUMS
 
       - name: Push and sign the images and the chart

@@ -1,0 +1,5 @@
+"""`python -m vecext` is the command vecext."""
+
+from ._commands import vecext
+
+vecext()

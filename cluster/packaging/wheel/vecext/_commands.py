@@ -1,0 +1,65 @@
+"""The commands vecext and vecextd."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+from typing import NoReturn
+
+from . import _programs
+from ._server import begin, start
+from ._storage import StartError, addresses_in
+
+
+def vecextd() -> NoReturn:
+    """Becomes the server, with the usual flags and defaults."""
+    try:
+        program = _programs.server()
+    except StartError as error:
+        sys.exit(f"vecextd: {error}")
+    # Python ignores these, and the server would inherit that.
+    for number in (signal.SIGPIPE, signal.SIGXFSZ):
+        signal.signal(number, signal.SIG_DFL)
+    os.execv(program, [str(program), *sys.argv[1:]])
+
+
+def vecext() -> NoReturn:
+    parser = argparse.ArgumentParser(
+        prog="vecext",
+        description="Runs a client of PostgreSQL on a storage folder. If no server runs there, it starts one "
+        "for that time, with the API key in VECEXT_API_KEY if that is set.",
+    )
+    parser.add_argument("program", choices=("psql", "pg_dump", "pg_restore"))
+    parser.add_argument("folder", help="the storage, as given to vecext.start()")
+    parser.add_argument("arguments", nargs=argparse.REMAINDER, help="for the program")
+    given = parser.parse_args()
+    if given.program == "pg_dump" and not Path(given.folder, "postgres").exists():
+        parser.error(f"there is no database in {given.folder}")
+    try:
+        sys.exit(_run_client(given.program, given.folder, given.arguments))
+    except (StartError, ValueError) as error:
+        sys.exit(f"vecext: {error}")
+    except KeyboardInterrupt:
+        sys.exit(128 + signal.SIGINT)
+
+
+def _run_client(program: str, path: str, arguments: list[str]) -> int:
+    folder = begin(path).folder
+    if not addresses_in(folder):
+        start(folder, api_key=os.environ.get("VECEXT_API_KEY") or None)
+    addresses = addresses_in(folder) or {}
+    if "sql_host" not in addresses:
+        raise StartError(f"no embedded PostgreSQL runs in {folder}")
+    # Any of these could lead the client to another server.
+    others = ("PGHOSTADDR", "PGSERVICE")
+    environment = {name: value for name, value in os.environ.items() if name not in others}
+    environment.update(
+        PGHOST=addresses["sql_host"], PGPORT=str(addresses["sql_port"]), PGUSER="postgres", PGDATABASE="postgres"
+    )
+    signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C cancels psql's query, and psql goes on
+    status = subprocess.call([_programs.client(program), *arguments], env=environment)
+    return status if status >= 0 else 128 - status

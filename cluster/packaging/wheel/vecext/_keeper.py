@@ -1,0 +1,75 @@
+"""A process that runs vecextd in the working directory until its last user has gone (see _storage.py).
+
+usage: _keeper.py KEEPER_DESCRIPTOR USERS_DESCRIPTOR VECEXTD keep|remove
+
+It imports little, because it stays in memory.
+"""
+
+import _thread
+import contextlib
+import ctypes
+import fcntl
+import os
+import signal
+import sys
+
+PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
+prctl = ctypes.CDLL(None).prctl
+
+
+def run_server(program: str, users: int) -> int:
+    """The server inherits the lock of .keeper, so that the lock also covers a server that outlives us."""
+    keeper = os.getpid()
+    if server := os.fork():
+        return server
+    try:
+        os.close(users)
+        prctl(PR_SET_PDEATHSIG, signal.SIGTERM, 0, 0, 0)
+        # Python may have needed these, but they could replace the server's libraries.
+        environment = {name: value for name, value in os.environ.items() if not name.startswith("LD_")}
+        if os.getppid() == keeper:
+            os.execve(program, [program], environment)
+    except OSError as error:
+        print(f"cannot run {program}: {error.strerror}", file=sys.stderr, flush=True)
+    finally:
+        os._exit(1)
+
+
+def keep(program: str, users: int) -> None:
+    """Returns when all processes have ended, also those of PostgreSQL after a crash of vecextd."""
+    prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    running = [run_server(program, users)]
+
+    def stop(*_: object) -> None:
+        # Only once, because a second signal would end vecextd at once.
+        with contextlib.suppress(IndexError, ProcessLookupError):
+            os.kill(running.pop(), signal.SIGTERM)
+
+    def stop_when_unused() -> None:
+        fcntl.flock(users, fcntl.LOCK_EX)
+        stop()
+
+    signal.signal(signal.SIGTERM, stop)
+    _thread.start_new_thread(stop_when_unused, ())
+    with contextlib.suppress(ChildProcessError):
+        while True:
+            if os.wait()[0] in running:
+                running.clear()
+
+
+def main(keeper: str, users: str, program: str, at_end: str) -> None:
+    if os.fork():  # the caller has no child to wait for then
+        return
+    folder = os.getcwd()
+    keep(program, int(users))
+    os.ftruncate(int(keeper), 0)
+    if at_end == "remove":
+        import shutil
+
+        shutil.rmtree(folder, ignore_errors=True)
+    os._exit(0)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

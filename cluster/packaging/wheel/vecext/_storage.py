@@ -1,0 +1,179 @@
+"""Shares one server among the processes that use a folder.
+
+The kernel releases a flock(2) however its holder ends, so three locked files are all the state:
+
+    .users           each user holds a shared lock; the keeper waits for the exclusive one, and then stops vecextd
+    .keeper          locked while the keeper or its vecextd lives; it holds digests of their options
+    addresses.json   vecextd locks it while it serves
+"""
+
+from __future__ import annotations
+
+import fcntl
+import hashlib
+import json
+import os
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any
+
+LOG = "vecextd.log"
+_POLL_SECONDS = 0.02
+
+# A fork during a launch would inherit the keeper's lock, and the server would seem to run forever.
+_launching = threading.RLock()
+os.register_at_fork(before=_launching.acquire, after_in_parent=_launching.release, after_in_child=_launching.release)
+
+
+class StartError(RuntimeError):
+    """The server cannot be started or joined. The text says why."""
+
+
+def _open(path: Path, flags: int = os.O_RDWR) -> int:
+    # Root may be in another user's folder.
+    return os.open(path, flags | os.O_CREAT | os.O_NOFOLLOW, 0o600)
+
+
+def _try_lock(file: int, kind: int) -> bool:
+    try:
+        fcntl.flock(file, kind | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return False
+    return True
+
+
+def _is_free(file: int, kind: int) -> bool:
+    if is_free := _try_lock(file, kind):
+        fcntl.flock(file, fcntl.LOCK_UN)
+    return is_free
+
+
+def _digest(value: object) -> str:
+    return hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()
+
+
+def addresses_in(folder: Path) -> dict[str, Any] | None:
+    """None unless a vecextd serves the folder now."""
+    try:
+        with (folder / "addresses.json").open("rb") as file:
+            return None if _is_free(file.fileno(), fcntl.LOCK_SH) else dict(json.loads(os.fsdecode(file.read())))
+    except FileNotFoundError:
+        return None
+
+
+class Use:
+    """Keeps the folder's server running until leave(), or until this process and its forks have ended."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self._owner = os.getpid()
+        # The last two only probe. They stay open, because the folder may be deleted.
+        self._files: list[int] = []
+        try:
+            for name in (".users", ".users", ".keeper"):
+                self._files.append(_open(folder / name))
+            self._held, self._users, self._keeper = self._files
+            fcntl.flock(self._held, fcntl.LOCK_SH)  # waits while a former server stops
+        except BaseException:
+            self._close()
+            raise
+
+    def is_deleted(self) -> bool:
+        return bool(self._files) and os.fstat(self._held).st_nlink == 0
+
+    def serve(
+        self, keeper_arguments: Sequence[str], environment: Mapping[str, str], options: Mapping[str, object]
+    ) -> dict[str, Any]:
+        """Returns the addresses of the server, which it starts if there is none.
+
+        A running server must have been started with the same values for all of `options`.
+        """
+        digests = {name: _digest(value) for name, value in options.items()}
+        while True:
+            with _launching:
+                log = self._launch(keeper_arguments, environment, digests)
+            try:
+                if addresses := self._await_addresses():
+                    self._require_same(digests)
+                    return addresses
+                if log is not None:
+                    text = os.pread(log, 4000, max(os.fstat(log).st_size - 4000, 0)).decode(errors="replace")
+                    last_lines = "\n".join(text.splitlines()[-12:])
+                    raise StartError(f"vecextd did not start in {self.folder}. Its log ends with:\n{last_lines}")
+            finally:
+                if log is not None:
+                    os.close(log)
+
+    def _launch(self, arguments: Sequence[str], environment: Mapping[str, str], digests: object) -> int | None:
+        """Starts a keeper and returns its log, or returns None if there is a keeper already."""
+        keeper, users = _open(self.folder / ".keeper"), _open(self.folder / ".users")
+        try:
+            if not _try_lock(keeper, fcntl.LOCK_EX):
+                return None
+            if other := addresses_in(self.folder):
+                raise StartError(
+                    f"{self.folder} is in use by process {other['pid']}, a vecextd that vecext.start() did not start. "
+                    f"Connect to {other['url']}, or stop it."
+                )
+            os.ftruncate(keeper, 0)
+            os.write(keeper, json.dumps(digests).encode())
+            log = _open(self.folder / LOG, os.O_RDWR | os.O_TRUNC | os.O_APPEND)
+            script = str(Path(__file__).with_name("_keeper.py"))
+            subprocess.run(
+                [sys.executable, "-I", "-S", script, str(keeper), str(users), *arguments],
+                cwd=self.folder,
+                env=environment,
+                stdin=subprocess.DEVNULL,
+                stdout=log,
+                stderr=log,
+                pass_fds=(keeper, users),
+                start_new_session=True,  # Ctrl-C is not for the server
+                check=False,
+            )
+            return log
+        finally:
+            os.close(keeper)
+            os.close(users)
+
+    def _await_addresses(self) -> dict[str, Any] | None:
+        """None if the keeper ends first. There is no time limit, because recovery may take long."""
+        while not _is_free(self._keeper, fcntl.LOCK_SH):
+            if addresses := addresses_in(self.folder):
+                return addresses
+            time.sleep(_POLL_SECONDS)
+        return None
+
+    def _require_same(self, digests: Mapping[str, str]) -> None:
+        running = json.loads(os.pread(self._keeper, 4096, 0) or "{}")
+        for name, digest in digests.items():
+            if running.get(name) != digest:
+                raise StartError(
+                    f"The server in {self.folder} is running with another value for {name}. "
+                    "Pass the same one, or stop its other users first."
+                )
+
+    def leave(self, *, with_forks: bool) -> None:
+        """If no user is left, waits until the server has stopped. A fork gives up only its own share."""
+        if not self._files:
+            return
+        try:
+            if os.getpid() != self._owner:
+                return
+            if with_forks:
+                fcntl.flock(self._held, fcntl.LOCK_UN)
+            os.close(self._files.pop(0))
+            while not _is_free(self._keeper, fcntl.LOCK_SH) and not self._has_users():
+                time.sleep(_POLL_SECONDS)
+        finally:
+            self._close()
+
+    def _has_users(self) -> bool:
+        return not _is_free(self._users, fcntl.LOCK_EX) and _is_free(self._users, fcntl.LOCK_SH)
+
+    def _close(self) -> None:
+        while self._files:
+            os.close(self._files.pop())
