@@ -17,6 +17,6 @@ with vecext.start() as db, psycopg.connect(db.dsn, autocommit=True) as sql:
     client.upsert("products", models.Batch(ids=[1, 2, 3], vectors=vectors, payloads=[{"text": t} for t in texts]))
     print(client.query_points("products", query=question, limit=1).points[0].payload)
 
-    sql.execute("CREATE TABLE prices (id, euros) AS VALUES (1, 120), (2, 35), (3, 80)")
-    join = "SELECT payload->>'text', euros FROM qdrant.products JOIN prices USING (id) ORDER BY vector <=> %s::vector"
-    print(sql.execute(join + " LIMIT 1", [question]).fetchone())
+    sql.execute("CREATE TABLE prices (product, euros) AS VALUES (1, 120), (2, 35), (3, 80)")
+    join = "SELECT payload->>'text', euros FROM qdrant.products JOIN prices ON id = product"
+    print(sql.execute(join + " ORDER BY vector <=> %s::vector LIMIT 1", [question]).fetchone())

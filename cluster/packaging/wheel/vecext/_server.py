@@ -16,7 +16,7 @@ from . import _programs
 from ._storage import StartError, Use
 
 if TYPE_CHECKING:
-    from typing_extensions import Self
+    from typing_extensions import Self  # noqa: UP035 - typing has it only from Python 3.11
 
 _DEFAULTS = {"service.host": "127.0.0.1", "service.grpc_port": "0", "service.enable_cors": "false"}
 _RESERVED = {
