@@ -14,7 +14,8 @@ at_most "$(($(stat -c %s "$wheel") / 1000))" 50000 "its size in kB"
 
 # Every user can run Debian's Python.
 home=$(place "$tap_work")/environment
-rm -rf "$home" && /usr/bin/python3 -m venv --without-pip "$home" || bail_out "no environment"
+rm -rf "$home"
+/usr/bin/python3 -m venv --without-pip "$home" || bail_out "no environment"
 ok "pip installs it without an index" "${pip[@]}" --python "$home/bin/python" install --no-index "$wheel"
 bundle=$(echo "$home"/lib/python3*/site-packages/vecext/_bundle)
 ok "it is marked as typed" test -e "$bundle/../py.typed"

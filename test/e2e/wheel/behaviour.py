@@ -251,7 +251,8 @@ def test_kill_9_loses_no_acknowledged_write(storage, victim):
         writer.join()
         await_end(storage)
     with vecext.start(storage) as db:
-        same(one_value(db, f"SELECT count(*) FROM qdrant.c WHERE id <= {acknowledged[-1]}"), len(acknowledged))
+        stored = one_value(db, "SELECT array_agg(id::text::int) FROM qdrant.c")
+        same(set(acknowledged) - set(stored), set(), "lost points")
         same(one_value(db, "SHOW fsync"), "on")
 
 
