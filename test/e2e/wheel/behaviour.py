@@ -227,7 +227,9 @@ def test_ctrl_c_spares_a_server_and_cancels_a_start(storage):
         same(first_answer(notebook.start(new)), 2)
 
 
-@pytest.mark.parametrize("victim", ["the user", "the keeper", "vecextd", "all"])
+@pytest.mark.parametrize(
+    "victim", ["the user", "vecextd", *(pytest.param(each, marks=pytest.mark.long) for each in ("the keeper", "all"))]
+)
 def test_kill_9_loses_no_acknowledged_write(storage, victim):
     acknowledged = [1, 2]
 
@@ -256,6 +258,7 @@ def test_kill_9_loses_no_acknowledged_write(storage, victim):
         same(one_value(db, "SHOW fsync"), "on")
 
 
+@pytest.mark.long
 def test_a_temporary_folder_goes_after_kill_9(folder):
     with Notebook(TMPDIR=str(folder)) as notebook:
         notebook.start(None)
