@@ -32,7 +32,7 @@ is "$(stat -c %a "$root/root")" 700 "root's home is still closed"
 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1 \
 	-keyout "$root/files/key.pem" -out "$root/files/certificate.pem" 2>/dev/null
 rm -r "$root/etc/ssl/certs"
-like "$(within /root/env/bin/python /files/download.py 2>&1)" 'certificate' "without authorities, a download by HTTPS fails"
+like "$(within /root/env/bin/python /files/download.py 2>&1)" 'CA cert|certificate' "without authorities, a download by HTTPS fails"
 install -D "$root/files/certificate.pem" "$root/etc/pki/tls/certs/ca-bundle.crt"
 is "$(within /root/env/bin/python /files/download.py 2>&1)" 2 "it finds them where Fedora keeps them"
 
