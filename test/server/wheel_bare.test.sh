@@ -29,16 +29,16 @@ for user in root ann; do
 done
 is "$(stat -c %a "$root/root")" 700 "root's home is still closed"
 
+debian_sources /source
+refusal=$(within /root/env/bin/pip install --no-index /source 2>&1)
+like "$refusal" 'needs more Debian packages.*apt-get install .*g\+\+.*postgresql-17.*patchelf' "a build from source names the missing packages"
+
 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=test -addext subjectAltName=IP:127.0.0.1 \
 	-keyout "$root/files/key.pem" -out "$root/files/certificate.pem" 2>/dev/null
 rm -r "$root/etc/ssl/certs"
 like "$(within /root/env/bin/python /files/download.py 2>&1)" 'CA cert|certificate' "without authorities, a download by HTTPS fails"
 install -D "$root/files/certificate.pem" "$root/etc/pki/tls/certs/ca-bundle.crt"
 is "$(within /root/env/bin/python /files/download.py 2>&1)" 2 "it finds them where Fedora keeps them"
-
-debian_sources /source
-refusal=$(within /root/env/bin/pip install --no-index /source 2>&1)
-like "$refusal" 'needs more Debian packages.*apt-get install .*g\+\+.*postgresql-17.*patchelf' "a build from source names the missing packages"
 
 # ---- the tarball, as a peer, which needs etcd ----
 
