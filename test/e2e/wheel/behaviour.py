@@ -274,15 +274,13 @@ def test_a_temporary_folder_goes_after_kill_9(folder):
         pytest.param("a,b 'c' \"d\" $e \\f é%20&g=h#", id="signs"),
         pytest.param("a b+ü%2F&c", id="a short one", marks=pytest.mark.long),
         pytest.param("x" * 200, id="a long one", marks=pytest.mark.long),
-        pytest.param(os.fsdecode(b"\xff"), id="no UTF-8", marks=pytest.mark.long),
     ],
 )
 def test_an_odd_path_works(folder, name):
     with vecext.start(folder / name / "data") as db:
         same(first_answer(db.url), 2)
         same(command("vecext", "psql", db.path, "-XAtc", "SELECT count(*) FROM qdrant.c"), "2")
-        if name.isprintable():
-            same(one_value(db, "SELECT count(*) FROM qdrant.c"), 2)
+        same(one_value(db, "SELECT count(*) FROM qdrant.c"), 2)
 
 
 @pytest.mark.long
@@ -334,6 +332,7 @@ def test_bad_arguments_are_named(folder):
         (ValueError, "pass api_key", folder, {"settings": {"service.api_key": "k"}}),
         (TypeError, "None", folder, {"settings": {"log_level": None}}),
         (ValueError, "empty", "", {}),
+        (ValueError, "UTF-8", folder / os.fsdecode(b"\xff"), {}),
         (ValueError, "line break", folder / "a\nb", {}),
         (vecext.StartError, str(folder / "file"), folder / "file", {}),
     ]:
