@@ -50,6 +50,7 @@ zoneLabel: topology.kubernetes.io/zone
 # More variables, as in a pod's specification. They override config, and may use $(POD_NAME).
 env: []
 
+# Kubernetes fixes both at the installation. "Grow the volumes" in docs/cluster/deployment.md shows the way around.
 storage:
   size: 10Gi
   # Empty means the default storage class.

@@ -1,4 +1,5 @@
 # The peers. The pod whose QDRANT_BOOTSTRAP is its own QDRANT_URI founds the cluster.
+{{- include "vecext.checkStorage" . }}
 {{- $probe := ternary "HTTPS" "HTTP" (dig "service" "enable_tls" false .Values.config) }}
 apiVersion: apps/v1
 kind: StatefulSet
