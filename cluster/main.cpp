@@ -148,6 +148,8 @@ void serve(const config::Settings &settings, const sigset_t &signals)
 	start.reset();
 	write_init_file();
 	spdlog::info("vecextd {} is ready (API of Qdrant {})", config::kVersion, config::kApiVersion);
+	if (const char *message = getenv("VECEXT_READY_MESSAGE"); message && *message)
+		spdlog::info("{}", message);
 	const int received = await_signal(signals);
 	spdlog::info("signal {}: finishing requests", received);
 	node.stop();

@@ -7,7 +7,6 @@
 #                          and what apt downloads are kept in the cache
 #     debian_packages      builds our packages and puts them into its /packages
 #     debian_sources DIR   puts there what a clone of the working tree would have
-#     debian_ccache        lets compilers there take from this machine's ccache what it has
 #     debian_pip           gives pip there this machine's index and certificates
 #     within COMMAND...    runs a command there as root; as USER COMMAND... as another
 #     service_start USER DIR [NAME=VALUE...] COMMAND...   vecextd there, on ports of the
@@ -28,7 +27,7 @@ copy_archives() { # FROM TO
 
 debian_unmount() {
 	local place
-	for place in var/cache/ccache dev/shm proc; do
+	for place in dev/shm proc; do
 		! mountpoint -q "$root/$place" || umount "$root/$place" || umount -l "$root/$place"
 	done
 }
@@ -90,16 +89,6 @@ debian_packages() {
 debian_sources() { # DIR
 	mkdir -p "$root/$1"
 	(cd "$repo" && git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - 2>/dev/null) | tar -C "$root/$1" --no-same-owner -x
-}
-
-# Read only: whatever happens in the system, or to it, this machine's cache stays.
-debian_ccache() {
-	local place=$root/var/cache/ccache cache=${CCACHE_DIR:-$HOME/.cache/ccache}
-	[ -d "$cache" ] || return 0
-	within apt-get -q -y --no-install-recommends install ccache >/dev/null 2>&1 || bail_out "no ccache"
-	mkdir -p "$place"
-	mount --bind "$cache" "$place" && mount -o remount,ro,bind "$place" || bail_out "no mount of $cache"
-	variables+=(CCACHE_DIR=/var/cache/ccache CCACHE_READONLY=1 CCACHE_TEMPDIR=/tmp CCACHE_SLOPPINESS="${CCACHE_SLOPPINESS:-}")
 }
 
 debian_pip() {

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# debian_unpack.sh: unpacks a package of a Debian release, or its upstream source, into a new folder.
+# debian_unpack.sh: unpacks packages of a Debian release, or the upstream source of one, into a new folder.
 #
-# usage: debian_unpack.sh deb|deb-src RELEASE PACKAGE DIR
+# usage: debian_unpack.sh deb|deb-src RELEASE PACKAGE DIR     for deb, PACKAGE may be a list with spaces
 #
 # It installs nothing and needs no root: apt works with lists of its own, and checks their signatures.
 set -euo pipefail
@@ -20,8 +20,11 @@ private_apt() {
 private_apt --error-on=any update
 mkdir "$target"
 if [ "$1" = deb ]; then
-	private_apt download "$3"
-	dpkg-deb --extract ./*.deb "$target"
+	read -ra packages <<<"$3"
+	private_apt download "${packages[@]}"
+	for file in ./*.deb; do
+		dpkg-deb --extract "$file" "$target"
+	done
 else
 	private_apt --download-only source "$3"
 	rm -f ./*.asc

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# extension_files.sh: lays out the packages of build/deb as CloudNativePG mounts an extension.
+# extension_files.sh: lays out the packages of a folder as CloudNativePG mounts an extension.
 #
-# usage: extension_files.sh DIR
+# usage: extension_files.sh DIR [PACKAGES]     by default those of build/deb
 #
 # DIR gets lib, share/extension and licenses. Its folder system gets the libraries that the extension
 # needs and the server does not, because the server's image may lack them.
@@ -12,7 +12,7 @@ trap 'rm -rf "$unpacked"' EXIT
 
 libraries_of() { ldd "$@" | awk '$2 == "=>" { print $3 }' | sort -u; }
 
-for package in "$(dirname "$0")"/../../../build/deb/postgresql-*.deb; do
+for package in "${2:-$(dirname "$0")/../../../build/deb}"/postgresql-*.deb; do
 	dpkg-deb --extract "$package" "$unpacked"
 done
 install -D -m 644 -t "$target/lib" "$unpacked"/usr/lib/postgresql/*/lib/*.so

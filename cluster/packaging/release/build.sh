@@ -2,11 +2,11 @@
 # build.sh: one job of the release workflow. It builds a product's packages and images with Docker, tries the
 # main image, and leaves the files in build/release.
 #
-# usage: VERSION=0.4.0 IMAGES=PREFIX build.sh vecextd|pgMAJOR DEBIAN ARCH
+# usage: VERSION=0.4.0 IMAGES=PREFIX build.sh vecextd|pgMAJOR DEBIAN ARCH [FLAG of docker build...]
 set -euo pipefail
 product=$1 debian=$2 arch=$3
 all_tags=()
-flags=(--platform "linux/$arch" --build-arg "DEBIAN=$debian")
+flags=(--platform "linux/$arch" --build-arg "DEBIAN=$debian" "${@:4}")
 [ -z "${GITHUB_REPOSITORY:-}" ] || flags+=(--label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY")
 
 # Tags without a release of Debian mean bookworm, as pgvector's do.
@@ -18,7 +18,7 @@ build_image() { # NAME:TAG [FLAG...]
 }
 
 start_trial() { # RUN_FLAG READY_COMMAND...
-	trial=$(docker run --detach "$1" "${all_tags[0]}")
+	trial=$(docker run --pull never --detach "$1" "${all_tags[0]}")
 	trap 'docker logs "$trial"; docker rm --force --volumes "$trial"' EXIT
 	for _ in {1..60}; do
 		docker exec "$trial" "${@:2}" && return
@@ -32,8 +32,10 @@ build_vecextd() {
 	build_image "vecextd:${VERSION:?}-$debian"
 	build_image "vecextd:$VERSION-$debian-unprivileged" --build-arg RUN_AS=1000:1000
 	build_image "vecextd:$VERSION-$debian-root" --build-arg RUN_AS=0:0
-	start_trial --volume=/qdrant/storage vecextd-health
+	# As in Qdrant's quickstart, Docker makes the folder.
+	start_trial "--volume=$(mktemp -d)/qdrant_storage:/qdrant/storage" vecextd-health
 	docker exec "$trial" test -d /qdrant/storage/postgres
+	docker exec "$trial" psql -c "SELECT '[1,2]'::vector"
 }
 
 build_postgres() { # MAJOR

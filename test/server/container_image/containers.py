@@ -1,20 +1,34 @@
-# containers.py: runs an image of images.py as `docker run` would.
-#
-# The command is process 1 of new namespaces for processes, mounts and the network. Root has only
-# capabilities that Docker grants. An unmounted VOLUME gets an anonymous volume.
+# containers.py: containers of the private engine of test/harness/engine.sh. Scripts run in that engine's network.
 
+import json
 import os
-import secrets
-import signal
 import subprocess
 import tempfile
 from pathlib import Path
 
-from images import WORK
 from waiting import PATIENCE, wait_until
 
-CAPABILITIES = "-all,+chown,+dac_override,+fowner,+fsetid,+kill,+setgid,+setuid"
-OUTSIDE = "127.0.0.2"  # a server that listens only on 127.0.0.1 does not answer here
+REPO = Path(__file__).resolve().parents[3]
+WORK = Path(os.environ["IMAGE_WORK"])
+RESTRICTED = ("--read-only", "--cap-drop=ALL", "--security-opt=no-new-privileges")
+
+
+def output_of(*command, **options):
+    """Raises ChildProcessError if the command fails."""
+    done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=PATIENCE, **options)
+    if done.returncode != 0:
+        raise ChildProcessError(f"status {done.returncode}: {done.stdout}{done.stderr}")
+    return done.stdout.strip()
+
+
+def docker(*words, **options):
+    return output_of("docker", *words, **options)
+
+
+def documented(page, word):
+    """The one block of code on that page of the manual that has the word."""
+    (block,) = (each for each in (REPO / "docs" / page).read_text().split("```")[1::2] if word in each)
+    return block.partition("\n")[2]
 
 
 def folder(files=None, owner=(0, 0), mode=0o755):
@@ -33,33 +47,20 @@ def file(text, mode=0o644):
     return path
 
 
-def volume(image, target):
-    """A new volume takes the owner and the mode of the image's folder."""
-    found = image.find(target)[0].stat()
-    return folder(owner=(found.st_uid, found.st_gid), mode=found.st_mode)
+def volume():
+    """Returns its name."""
+    return docker("volume", "create", os.urandom(6).hex())
 
 
 class Container:
-    """`mounts` has sources by target. `user` is UID:GID[:GROUP]. `restricted` takes all capabilities, and the right
-    to write to the root."""
+    """`mounts` has paths or names of volumes by target. `restricted` takes all capabilities, and the right to write
+    to the root. `flags` are those of `docker run`. At the end of a `with`, it must stop in order."""
 
-    def __init__(self, image, mounts=None, command=None, *, entrypoint=None, user=None, restricted=False, **variables):
-        self.image, self.mounts, self._folder = image, dict(mounts or {}), folder()
-        if (target := image.settings["VOLUME"]) not in self.mounts:
-            self.mounts[target] = volume(image, target).rename(self._folder / secrets.token_hex(32))
-        uid, gid, *groups = (user or image.settings.get("USER", "0:0")).split(":")
-        self._inside = [
-            *("chroot", self._folder / "root", "env", "-i", "-C", image.workdir),
-            *map("=".join, (image.variables | variables).items()),
-            *("setpriv", f"--reuid={uid}", f"--regid={gid}", f"--groups={','.join([gid, *groups])}", "--no-new-privs"),
-            *("--inh-caps=-all", f"--bounding-set={'-all' if restricted else CAPABILITIES}"),
-        ]
-        binds = [(source, target, "rw") for target, source in sorted(self.mounts.items())]
-        words = ["env", "--default-signal", "unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"]
-        words += [*image.entry(self._folder, binds, "ro" if restricted else "rw"), *self._inside]
-        words += entrypoint or image.command("ENTRYPOINT") + (command or image.command("CMD"))
-        with (self._folder / "log").open("w") as log:
-            self._process = subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+    def __init__(self, image, mounts=None, command=(), *, user=None, restricted=False, flags=(), **variables):
+        words = [*flags, *(RESTRICTED if restricted else ()), *([f"--user={user}"] if user else ())]
+        words += [f"--volume={source}:{target}" for target, source in (mounts or {}).items()]
+        words += [f"--env={name}={value}" for name, value in variables.items()]
+        self.id = docker("run", "--pull=never", "--detach", *words, image, *(command or ()))
 
     def __enter__(self):
         return self
@@ -68,53 +69,48 @@ class Container:
         try:
             if error:
                 error.add_note(self.log[-3000:])
-            elif self._process.poll() is None:
-                os.kill(self.pid, signal.Signals[self.image.settings["STOPSIGNAL"]])
+            elif self.inspect()["State"]["Running"]:
+                docker("stop", f"--time={PATIENCE}", self.id)
                 assert self.wait() == 0, self.log
         finally:
-            self.kill()
+            docker("rm", "--force", "--volumes", self.id)
+
+    def inspect(self):
+        return json.loads(docker("inspect", self.id))[0]
 
     @property
     def log(self):
-        return (self._folder / "log").read_text()
+        return output_of("sh", "-c", 'docker logs "$0" 2>&1', self.id)
 
     @property
-    def pid(self):
-        """Of its process 1, as seen from outside."""
+    def address(self):
+        (network,) = self.inspect()["NetworkSettings"]["Networks"].values()
+        return network["IPAddress"]
 
-        def child():
-            assert self._process.poll() is None, f"the container ended with status {self._process.returncode}"
-            return subprocess.run(["pgrep", "-P", str(self._process.pid)], capture_output=True, check=False).stdout
-
-        return int(wait_until(child))
+    def mounted_at(self, target):
+        """Where this machine has those files."""
+        return next(Path(each["Source"]) for each in self.inspect()["Mounts"] if each["Destination"] == target)
 
     def wait(self):
-        return self._process.wait(PATIENCE)
+        return int(docker("wait", self.id))
 
     def kill(self):
-        if self._process.poll() is None:
-            os.kill(self.pid, signal.SIGKILL)
-            self.wait()
+        docker("kill", self.id)
+        self.wait()
 
     def run(self, *command):
-        """As `docker exec`. Returns the output, or raises ChildProcessError."""
-        return self._enter("--mount", "--pid", "--ipc", *self._inside, *command)
-
-    def run_beside(self, *command):
-        """A program of this machine in the container's network."""
-        return self._enter(*command)
-
-    def _enter(self, *words):
-        command = ["nsenter", f"--target={self.pid}", "--net", *words]
-        done = subprocess.run(command, capture_output=True, text=True, check=False, timeout=PATIENCE)
-        if done.returncode != 0:
-            raise ChildProcessError(f"status {done.returncode}: {done.stdout}{done.stderr}")
-        return done.stdout.strip()
+        return docker("exec", self.id, *command)
 
     def wait_for(self, *command):
-        wait_until(lambda: [self.run(*command)], " ".join(command), tolerated=ChildProcessError)
+        def succeeds():
+            assert self.inspect()["State"]["Running"], "the container has ended"
+            return [self.run(*command)]
+
+        wait_until(succeeds, " ".join(command), tolerated=ChildProcessError)
 
 
 def refuses(container, text):
+    """Returns the log."""
     with container:
         assert container.wait() == 1 and text in container.log, f"wanted status 1 and {text!r}"
+        return container.log

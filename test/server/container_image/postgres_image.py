@@ -7,13 +7,11 @@ import subprocess
 from contextlib import contextmanager
 from pathlib import Path
 
-import images
 import tap
-from containers import Container, folder, refuses
+from containers import Container, docker, folder, output_of, refuses
 from tap import same
 from waiting import wait_until
 
-DOCKERFILE = "cluster/packaging/postgres/Dockerfile"
 DATA, LIBRARIES, SCRIPTS = (
     "/var/lib/postgresql/data",
     "/usr/lib/postgresql/15/lib",
@@ -25,8 +23,7 @@ ITEMS = """CREATE EXTENSION vector;
     CREATE INDEX nearest ON items USING hnsw (v vector_l2_ops)"""
 SEARCH = "SELECT id FROM items ORDER BY v <-> '[250,1]' LIMIT 1"
 LIBRARY = "SELECT probin FROM pg_proc WHERE proname = 'vector_in'"
-IMAGE = images.build(DOCKERFILE, PG_MAJOR="15")
-BASE = images.build(DOCKERFILE, "postgres:15-bookworm")
+IMAGE, BASE = "vecext:pg15", "postgres:15-bookworm"
 
 
 @contextmanager
@@ -78,7 +75,7 @@ def new_volume():
         sql(container, "CREATE EXTENSION vecext; CREATE EXTENSION vecext_fdw", "postgres")
         same(container.run("cat", "/proc/1/comm"), "postgres")
         assert "--dry-run" in container.run("/usr/bin/vecext-adopt", "--help")
-        container.run("test", "-s", "/usr/share/man/man1/vecext-adopt.1")
+        container.run("test", "-s", "/usr/share/doc/postgresql-15-vecext/copyright.stopwords")
 
 
 def adoption(user):
@@ -114,14 +111,15 @@ def refused_adoption():
 
 def extension_image():
     """PostgreSQL 15 has no extension_control_path, so the files are mounted into its own folders."""
-    image = images.build(DOCKERFILE, "cloudnative-pg", PG_MAJOR="15")
-    mounts = as_mounts(LIBRARIES, image.find("lib/*")) | as_mounts(SCRIPTS, image.find("share/extension/*"))
-    mounts["/system"] = image.find("system")[0]
+    image, holder = folder(), docker("create", "--pull=never", "extension:15", "none")
+    output_of("sh", "-c", 'docker export "$0" | tar -x', holder, cwd=image)
+    mounts = as_mounts(LIBRARIES, image.glob("lib/*")) | as_mounts(SCRIPTS, image.glob("share/extension/*"))
+    mounts["/system"] = image / "system"
     with serving(BASE, mounts, POSTGRES_USER=OWNER, LD_LIBRARY_PATH="/system") as container:
         fill(container)
         check_index(container)
         assert "not found" not in container.run("ldd", f"{LIBRARIES}/vecext_fdw.so")
-    assert image.find("licenses/libgomp1/copyright") and not image.find("system/libc.so*")
+    assert (image / "licenses/libgomp1/copyright").exists() and not any(image.glob("system/libc.so*"))
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ RUN useradd --system --user-group --uid 999 --home-dir /var/lib/postgresql postg
 	&& apt-get install -y --no-install-recommends "postgresql-$PG_MAJOR" gosu libnss-wrapper \
 	&& rm -rf /var/lib/apt/lists/* \
 	&& install -d -o postgres -g postgres -m 1777 "$PGDATA" /var/run/postgresql
-COPY test/server/container_image/postgres_base/docker-entrypoint.sh /usr/local/bin/
+COPY docker-entrypoint.sh /usr/local/bin/
 VOLUME /var/lib/postgresql/data
 STOPSIGNAL SIGINT
 ENTRYPOINT ["docker-entrypoint.sh"]
