@@ -13,17 +13,17 @@ if [ "${1:-}" != inside ]; then
 	unshare --net true 2>/dev/null || lacks "a network namespace needs root" || skip_all "$missing"
 	cached kubernetes "1.34 $(uname -m)" \
 		timeout 600 micromamba create -y -p ./tools --override-channels -c conda-forge kubernetes-server=1.34 || skip_all "$missing"
-	PATH=$cached_dir/tools/bin:$PATH exec unshare --net test/server/kubernetes.test.sh inside
+	PATH="$cached_dir/tools/bin:$PATH" exec unshare --net test/server/kubernetes.test.sh inside
 fi
 
 state=$tap_work/state servers=()
 rm -rf "$state" && mkdir "$state"
 unset "${!HELM_@}" "${!KUBERNETES_@}"
-export KUBECONFIG=$state/config KUBECACHEDIR=$state/cache HELM_{CACHE,CONFIG,DATA}_HOME=$state/helm no_proxy='*'
+export KUBECONFIG=$state/config KUBECACHEDIR=$state/cache HELM_{CACHE,CONFIG,DATA}_HOME="$state/helm" no_proxy='*'
 
 serve() { # PROGRAM FLAG...
 	"$@" >"$tap_work/$1.log" 2>&1 &
-	servers+=($!)
+	servers+=("$!")
 }
 
 stop_servers() {

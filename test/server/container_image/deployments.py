@@ -91,7 +91,9 @@ def pods():
     services = platforms.kubernetes({"key": {"api-key": KEY}}, "apiKeySecret=key,upgradePostgres=true")
     docker("network", "create", "pods")
     with ExitStack() as stack:
-        containers = [stack.enter_context(pod(each, folder(owner=(0, each.volume_group), mode=0o2775))) for each in services]
+        containers = [
+            stack.enter_context(pod(each, folder(owner=(0, each.volume_group), mode=0o2775))) for each in services
+        ]
         urls = [f"http://{container.address}:6333" for container in containers]
         eventually(check_members, urls[0])
         fill(urls[0], shard_number=1, replication_factor=3)

@@ -25,7 +25,9 @@ class Server(Container):
         return f"http://{self.address}:6333"
 
     def wait_until_ready(self, times=1):
-        wait_until(lambda: self.log.count(" is ready (") >= times or not self.inspect()["State"]["Running"], "the start")
+        wait_until(
+            lambda: self.log.count(" is ready (") >= times or not self.inspect()["State"]["Running"], "the start"
+        )
         self.wait_for("vecextd-health")
 
     def sql(self, statement):
@@ -142,7 +144,9 @@ def peer_as_root():
 
 def old_paths():
     old = {OLD_STORAGE: folder(owner=OLD_IDS, mode=0o750)}
-    with serving(old, ["--config-path", OLD_CONFIG], flags=["--entrypoint=/usr/bin/vecextd"], user="101:103") as container:
+    with serving(
+        old, ["--config-path", OLD_CONFIG], flags=["--entrypoint=/usr/bin/vecextd"], user="101:103"
+    ) as container:
         fill(container.url)
     for config in ({OLD_CONFIG: file(PACKAGED_WITH_KEY)}, {"/var/lib/vecextd/config/local.yaml": file(WITH_KEY)}):
         with serving(old | config) as container:
@@ -229,7 +233,9 @@ def refused_claims():
 def sql_clients():
     """The second storage is so deep that the socket moves to /tmp."""
     elsewhere = {"QDRANT__STORAGE__STORAGE_PATH": f"{STORAGE}/{'deep/' * 20}", "VECEXT__POSTGRES__LISTEN_PORT": "6543"}
-    restore = re.search(r"PGUSER=postgres (.*)^END", documented("operations/backup.md", "spare"), re.DOTALL | re.MULTILINE)[1]
+    restore = re.search(
+        r"PGUSER=postgres (.*)^END", documented("operations/backup.md", "spare"), re.DOTALL | re.MULTILINE
+    )[1]
     for image, mounts, variables in ((DEFAULT, {}, {}), (ROOT, {STORAGE: folder()}, elsewhere)):
         with serving(mounts, image=image, **variables) as container:
             fill(container.url)
