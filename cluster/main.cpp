@@ -150,6 +150,8 @@ void serve(const config::Settings &settings, const sigset_t &signals)
 	std::optional<AddressFile> addresses(std::in_place, settings.storage.storage_path, node.addresses());
 	write_init_file();
 	spdlog::info("vecextd {} is ready (API of Qdrant {})", config::kVersion, config::kApiVersion);
+	if (const char *message = getenv("VECEXT_READY_MESSAGE"); message && *message)
+		spdlog::info("{}", message);
 	const int received = await_signal(signals);
 	spdlog::info("signal {}: finishing requests", received);
 	addresses.reset();
