@@ -91,9 +91,10 @@ void RecallRun::end()
 	UnregisterSnapshot(snapshot_);
 }
 
-double RecallRun::distance_between(Datum a, Datum b)
+double RecallRun::distance_between(Datum row, Datum query, Measure measure)
 {
-	return DatumGetFloat8(FunctionCall2Coll(&distance_, index_->rd_indcollation[0], a, b));
+	const double distance = DatumGetFloat8(FunctionCall2Coll(&distance_, index_->rd_indcollation[0], row, query));
+	return measure == Measure::kAngle ? distance / std::sqrt(-distance_between(row, row)) : distance;
 }
 
 /* Calls visit(value, tid) in row_context_ for each row that the index was given. The value may be toasted. */
@@ -237,14 +238,14 @@ double RecallRun::find_nearest(bool asks_index_first)
 
 /* ---- scans of the index ---- */
 
-double RecallRun::distance_of_fetched(Datum query)
+double RecallRun::distance_of_fetched(Datum query, Measure measure)
 {
 	Datum values[INDEX_MAX_KEYS];
 	bool isnull[INDEX_MAX_KEYS];
 	GetPerTupleExprContext(estate_)->ecxt_scantuple = slot_;
 	MemoryContext caller = MemoryContextSwitchTo(GetPerTupleMemoryContext(estate_));
 	FormIndexDatum(index_info_, slot_, estate_, values, isnull);
-	const double distance = isnull[0] ? NAN : distance_between(values[0], query);
+	const double distance = isnull[0] ? NAN : distance_between(values[0], query, measure);
 	MemoryContextSwitchTo(caller);
 	ResetPerTupleExprContext(estate_);
 	return distance;
@@ -261,7 +262,7 @@ IndexScanDesc RecallRun::begin_scan(uint32 number, uint32 k)
 	return scan;
 }
 
-std::span<NearRow> RecallRun::ask_index(uint32 number, std::span<NearRow> room)
+std::span<NearRow> RecallRun::ask_index(uint32 number, std::span<NearRow> room, Measure measure)
 {
 	const RecallQuery &query = queries_[number];
 	IndexScanDesc scan = begin_scan(number, room.size());
@@ -270,7 +271,7 @@ std::span<NearRow> RecallRun::ask_index(uint32 number, std::span<NearRow> room)
 		const uint64 key = pg::row_at(scan->xs_heaptid); /* the fetch moves on to the visible version */
 		if (is_left_out(query, scan->xs_heaptid) || !index_fetch_heap(scan, slot_))
 			continue;
-		if (const double distance = distance_of_fetched(query.value); !std::isnan(distance))
+		if (const double distance = distance_of_fetched(query.value, measure); !std::isnan(distance))
 			room[count++] = {distance, key, true};
 	}
 	index_endscan(scan);

@@ -80,9 +80,11 @@ protected:
 
 	/* Returns the distance that the query's later rows must beat. */
 	double offer(uint32 query, const Row &row);
-	/* Fills `room` with the rows of a search, and returns them in ascending order. */
-	std::span<NearRow> ask_index(uint32 query, std::span<NearRow> room);
-	double distance_between(Datum a, Datum b);
+	/* kAngle is only for inner products. It divides them by the row's length. */
+	enum class Measure : uint8 { kDistance, kAngle };
+	/* Fills `room` with the rows of a search, and returns them in ascending order of the measure. */
+	std::span<NearRow> ask_index(uint32 query, std::span<NearRow> room, Measure measure = Measure::kDistance);
+	double distance_between(Datum row, Datum query, Measure measure = Measure::kDistance);
 
 	Relation heap_, index_;
 
@@ -91,7 +93,7 @@ private:
 	template <class Source> void sample(uint32 count, uint32 k, Source source);
 	void compare_parts(uint32 first, uint32 end);
 	IndexScanDesc begin_scan(uint32 query, uint32 k);
-	double distance_of_fetched(Datum query);
+	double distance_of_fetched(Datum query, Measure measure = Measure::kDistance);
 
 	MemoryContext context_, row_context_;
 	IndexInfo *index_info_;

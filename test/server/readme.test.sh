@@ -25,7 +25,7 @@ runs docs/quickstart.md 7 readme
 runs docs/sql/ranking.md 12
 reranked=$(sed -n '/^WITH candidates/,/;$/p' "$repo/docs/sql/ranking.md")
 is "$(sql -d ranking "$reranked" | head -n 1 | cut -d '|' -f 1)" 41 "late interaction ranks the best match first"
-runs docs/sql/filtered-search.md 23
+runs docs/sql/filtered-search.md 24
 runs docs/sql/filters.md 6
 runs docs/sql/payload-indexes.md 9 filters
 runs docs/sql/hnsw.md 3

@@ -94,6 +94,11 @@ sql "SELECT setseed(0.6); CREATE TABLE grouped AS SELECT (v + noise() * array_fi
 	FROM item, generate_series(1, 12) WHERE id <= 400; CREATE INDEX grouped_v ON grouped USING hnsw (v vector_l2_ops)" >/dev/null
 at_most "$(sql "$pages; SELECT abs(hnsw_recall('grouped_v', 250, 10, 20) - hnsw_recall('grouped_v', 250, 10, 20,
 	ARRAY(SELECT q FROM ask)))::numeric")" 0.12 "near copies of a sampled row do not flatter"
+sql "SELECT setseed(0.6); CREATE TABLE scaled AS SELECT ((v + noise() * array_fill(0.05, '{120}')::vector) *
+	array_fill(0.7 + 0.6 * random(), '{120}')::vector)::vector(120) AS v FROM item, generate_series(1, 30) WHERE id <= 160;
+	CREATE INDEX scaled_v ON scaled USING hnsw (v vector_ip_ops)" >/dev/null
+at_most "$(sql "$pages; SELECT (hnsw_recall('scaled_v', 250, 10, 10) - hnsw_recall('scaled_v', 250, 10, 10,
+	ARRAY(SELECT q FROM ask)))::numeric")" 0.05 "nor do those of other lengths, by inner product"
 at_most "$(sql "$pages; SET hnsw.iterative_scan = strict_order; SET hnsw.target_recall = 0.99;
 	SELECT hnsw_recall('item_v', 50, 10, 10)")" 0.85 "its ef_search overrides a target in iterative scans too"
 sql "BEGIN; INSERT INTO line SELECT ARRAY[i, 0] FROM generate_series(1, 1000) i; SELECT hnsw_merge('line_v'); ROLLBACK;
@@ -110,6 +115,10 @@ if in_long_run "large groups of near copies"; then
 		FROM item, generate_series(1, 80) WHERE id <= 45; REINDEX INDEX crowd_v; SELECT hnsw_measure('crowd_v')" >/dev/null
 	at_least "$(sql "SET hnsw.target_recall = 0.99; SELECT hnsw_recall('crowd_v', 250, 10, NULL, ARRAY(SELECT q FROM ask))")" \
 		0.965 "and in a table with few groups"
+	sql "SELECT setseed(0.7); TRUNCATE crowd; INSERT INTO crowd SELECT v + noise() * array_fill(0.4, '{120}')::vector
+		FROM item, generate_series(1, 90) WHERE id <= 40; REINDEX INDEX crowd_v; SELECT hnsw_measure('crowd_v')" >/dev/null
+	at_least "$(sql "SET hnsw.target_recall = 0.99; SELECT hnsw_recall('crowd_v', 250, 10, NULL, ARRAY(SELECT q FROM ask))")" \
+		0.965 "also if they are loose"
 fi
 
 if in_long_run "a large index takes the true rows from wide walks"; then

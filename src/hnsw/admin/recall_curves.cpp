@@ -174,7 +174,8 @@ bool measure_curves(const pages::InspectedIndex &inspected, void (*give_way)())
 	for (pages::RecallQuery &query : run.queries().first(std::min<size_t>(run.queries().size(), kDeepQueries)))
 		query.k = kMeasuredRanks[2];
 	measured.nodes = std::min(measured.nodes, run.population()); /* the curve says nothing of uncommitted rows */
-	run.hide_sampled_rows();
+	/* Too much caution costs a small table at most an exact search. */
+	run.hide_sampled_rows(GraphRecallRun::FewGroups::kHideAll);
 	find_truth(run, index, measured.nodes);
 
 	pages::set_for_call("hnsw.use_copy", "off");

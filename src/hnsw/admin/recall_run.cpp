@@ -59,28 +59,33 @@ struct GraphRecallRun::Hole {
 	}
 };
 
-/* A group ends at the last row after which the squared distance at least doubles. A few large clusters are the shape of
- * the data, and queries fall into them too. So they count only if they are much tighter. */
-size_t GraphRecallRun::size_of_group(Datum value, std::span<const pages::NearRow> nearest)
+/* A group ends at the last row after which the squared distance at least doubles. By inner product it goes by angles,
+ * because near copies may differ in length. */
+std::span<const pages::NearRow> GraphRecallRun::group_of(uint32 query, FewGroups few_groups,
+														 std::span<pages::NearRow> room)
 {
+	constexpr double kManyGroups = 50, kFewGroups = 20, kGap = 2, kGapOfFew = 32;
 	const Metric metric = graph_.handle().metric();
-	constexpr uint64 kFewestGroups = 50;
-	constexpr double kGap = 2, kGapOfFew = 32;
-	const double own = distance_between(value, value); /* not 0 by inner product */
+	const Measure measure = metric == Metric::kInnerProduct ? Measure::kAngle : Measure::kDistance;
+	const std::span<const pages::NearRow> nearest = ask_index(query, room, measure);
+	const Datum value = queries()[query].value;
+	const double own = distance_between(value, value, measure); /* not 0 by inner product */
 	double radius = 0;
 	size_t size = 0;
 	for (size_t i = 0; i < nearest.size(); i++) {
-		const double squared = i < population() / kFewestGroups ? kGap : kGapOfFew;
+		const double groups = static_cast<double>(population()) / static_cast<double>(i + 1);
+		const double fewness = std::clamp((kManyGroups - groups) / (kManyGroups - kFewGroups), 0.0, 1.0);
+		const double squared = few_groups == FewGroups::kHideAll ? kGap : kGap * std::pow(kGapOfFew / kGap, fewness);
 		const double gap = metric == Metric::kL2 || metric == Metric::kL1 ? std::sqrt(squared) : squared;
 		if (nearest[i].distance - own > gap * radius)
 			size = i;
 		radius = std::max(radius, std::fabs(nearest[i].distance - own));
 	}
-	return size;
+	return nearest.first(size);
 }
 
 /* Adds the near copies of each sampled row. False if too few of the first rows have any. */
-bool GraphRecallRun::find_groups(ArenaVector<RowToHide> &rows)
+bool GraphRecallRun::find_groups(FewGroups few_groups, ArenaVector<RowToHide> &rows)
 {
 	constexpr uint32 kLargestGroup = 100, kTrialRows = 100, kRowsPerGrouped = 3;
 	const uint32 count = queries().size(), trial = std::min(count, kTrialRows);
@@ -88,25 +93,24 @@ bool GraphRecallRun::find_groups(ArenaVector<RowToHide> &rows)
 	const uint32 given_ef = std::exchange(ef, kLargestGroup);
 	bool are_usual = true;
 	for (uint32 query = 0, grouped = 0; are_usual && query < count; query++) {
-		const std::span<const pages::NearRow> nearest = ask_index(query, room);
-		const size_t size = size_of_group(queries()[query].value, nearest);
-		for (const pages::NearRow &row : nearest.first(size))
+		const std::span<const pages::NearRow> group = group_of(query, few_groups, room);
+		for (const pages::NearRow &row : group)
 			rows.push_back({row.key, query});
-		grouped += size > 0;
+		grouped += !group.empty();
 		are_usual = query + 1 != trial || grouped * kRowsPerGrouped >= trial;
 	}
 	ef = given_ef;
 	return are_usual;
 }
 
-void GraphRecallRun::hide_sampled_rows()
+void GraphRecallRun::hide_sampled_rows(FewGroups few_groups)
 {
 	const std::span<pages::RecallQuery> all = queries();
 	for (pages::RecallQuery &query : all)
 		query.left_out = {&query.row, 1};
 	ArenaVector<RowToHide> rows;
 	rows.init(arena_, all.size());
-	hides_groups_ = find_groups(rows);
+	hides_groups_ = find_groups(few_groups, rows);
 	if (!hides_groups_)
 		rows.clear();
 	const std::span<Hole> holes(arena_.allocate<Hole>(all.size()), all.size());

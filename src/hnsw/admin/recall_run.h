@@ -17,8 +17,10 @@ public:
 
 	/* Whether find_nearest() takes little more time for many queries than for few. */
 	bool can_screen() const;
+	/* A small table's few groups may be near copies, or topics that queries fall into too. */
+	enum class FewGroups : uint8 { kHideAll, kHideIfTight };
 	/* After sample_rows(). */
-	void hide_sampled_rows();
+	void hide_sampled_rows(FewGroups few_groups);
 	/* After that: whether many rows have near copies, which are hidden with them. */
 	bool hides_groups() const { return hides_groups_; }
 	/* After that: find_nearest(), which begins with walks of this ef that hide nothing. */
@@ -42,8 +44,8 @@ private:
 	void poll() override;
 
 	bool may_have_twins(ConstNodeRecord record);
-	size_t size_of_group(Datum value, std::span<const pages::NearRow> nearest);
-	bool find_groups(ArenaVector<RowToHide> &rows);
+	std::span<const pages::NearRow> group_of(uint32 query, FewGroups few_groups, std::span<pages::NearRow> room);
+	bool find_groups(FewGroups few_groups, ArenaVector<RowToHide> &rows);
 	void find_nodes(std::span<const RowToHide> rows, std::span<Hole> holes);
 	void add_node(Hole &hole, uint32 node, ConstNodeRecord record);
 	void prepare_screen();
