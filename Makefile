@@ -89,12 +89,12 @@ endif
 
 .PHONY: quickstart
 quickstart: ## Build, start PostgreSQL and sidecar in ./storage, load data and search it
-	@.ci/deps.sh packages-build.txt
+	@docs/quickstart/prepare.sh packages-build.txt
 	@docs/quickstart/run.sh
 
 .PHONY: cluster-demo
 cluster-demo: ## Build, start three peers in ./storage/cluster-demo, and search and write while one is killed
-	@.ci/deps.sh packages-build.txt packages-cluster.txt
+	@$(if $(VECEXTD),.ci/deps.sh,docs/quickstart/prepare.sh) packages-build.txt packages-cluster.txt
 	@docs/cluster-demo/run.sh
 
 .PHONY: start stop

@@ -25,30 +25,32 @@ endif
 OBJS = $(patsubst %.cpp,%.o,$(if $(UNITS),$(UNITS) $(APART),$(SOURCES)))
 SQL_PARTS = $(sort $(wildcard sql/extension/*.sql))
 # The folders FROM--TO, oldest first (sql/upgrade/README.md).
-UPGRADES := $(shell ls -dv sql/upgrade/*--*)
+UPGRADES := $(shell ls -d sql/upgrade/*--* | sort -t . -k 1,1 -k 2,2n -k 3,3n)
 upgrade_parts = $(foreach folder,$(1),$(sort $(wildcard $(folder)/*.sql)))
 UPGRADE_SCRIPTS = $(UPGRADES:sql/upgrade/%=$(EXTENSION)--%.sql)
 DATA_built = $(EXTENSION)--$(EXTVERSION).sql $(UPGRADE_SCRIPTS)
 DATA = $(wildcard sql/released/$(EXTENSION)--*.sql)
 # The extension vecext_fdw sends its requests by a library that needs libcurl. vecext builds without it.
 TRANSPORT = src/foreign/http/transport
-WRAPPER := $(shell command -v curl-config >/dev/null && echo vecext_fdw.so)
+HAS_CURL := $(shell command -v curl-config)
+WRAPPER_LIBRARY = vecext_fdw$(DLSUFFIX)
+WRAPPER = $(if $(HAS_CURL),$(WRAPPER_LIBRARY))
 DATA += $(wildcard sql/fdw/vecext_fdw*)
-EXTRA_CLEAN = $(SOURCES:.cpp=.o) $(SOURCES:.cpp=.d) $(BUILD)/extension $(ALIAS_SCRIPTS) vecext_fdw.so $(TRANSPORT).[od]
+EXTRA_CLEAN = $(SOURCES:.cpp=.o) $(SOURCES:.cpp=.d) $(BUILD)/extension $(ALIAS_SCRIPTS) $(WRAPPER_LIBRARY) $(TRANSPORT).[od]
 
 REGRESS = $(sort $(patsubst sql/%.sql,%,$(wildcard sql/*.sql)))
 REGRESS_OPTS = --inputdir=. --outputdir=$(BUILD)/regress --load-extension=vecext
 
 # INJECTION=yes: with the pause points of src/pg/injection.h, for tests.
-PG_CPPFLAGS = $(if $(INJECTION),-DVECEXT_INJECTION) -Isrc -Iinclude -isystem $(shell $(PG_CONFIG) --includedir-server)
+PG_CPPFLAGS = $(if $(INJECTION),-DVECEXT_INJECTION) -Isrc -Iinclude -isystem $(shell $(PG_CONFIG) --includedir-server) \
+	-idirafter src/pg/fallback
 # -g1 is enough for backtraces and compiles faster than PostgreSQL's -g.
 OPTIMIZE ?= -O2 -g1
 PG_CXXFLAGS = -std=c++20 $(OPTIMIZE) -Wall -Wextra $(if $(filter yes 1,$(WERROR)),-Werror) -Wno-register -Wno-unused-parameter -fvisibility=hidden -ffp-contract=off -MD -MP -pthread
-# Archives are preferred, and their symbols stay hidden: see VECEXT_STEMMER in src/core.
-library = $(or $(wildcard $(shell $(CXX) -print-file-name=lib$(1).a)),-l$(1))
+# The core's build lists the libraries that it has found. Archives keep their symbols hidden: see VECEXT_STEMMER there.
 HIDE_ARCHIVES = -Wl,--exclude-libs,ALL
-SHLIB_LINK = $(CORE_LIB) $(call library,stemmer) $(call library,murmurhash) -licuuc -fopenmp \
-	$(if $(filter darwin,$(PORTNAME)),,$(HIDE_ARCHIVES))
+SHLIB_LINK = $(CORE_LIB) @$(CORE_LIB:.a=.link) $(if $(filter darwin,$(PORTNAME)),,$(HIDE_ARCHIVES))
+MODULE_FLAGS = $(if $(filter darwin,$(PORTNAME)),-bundle,-shared)
 
 # The kernels are dispatched at run time, so inlining them into JIT-compiled
 # expressions could only pin one instruction set: no bitcode is built.
@@ -85,16 +87,16 @@ $(SERVER_STAMP):
 	@mkdir -p $(@D) && rm -f $(@D)/postgresql-* && touch $@
 
 all: $(WRAPPER)
-vecext_fdw.so: $(TRANSPORT).o
-	$(CXX) -shared -o $@ $< $(LDFLAGS) -lcurl
+$(WRAPPER_LIBRARY): $(TRANSPORT).o
+	$(CXX) $(MODULE_FLAGS) -o $@ $< $(LDFLAGS) $(BE_DLLLIBS) -lcurl
 
 .PHONY: install-wrapper uninstall-wrapper
 install: install-wrapper
 install-wrapper: $(WRAPPER) installdirs-lib
-	$(if $(WRAPPER),$(INSTALL_SHLIB) $(WRAPPER) '$(DESTDIR)$(pkglibdir)/',@echo 'vecext_fdw.so is left out, because libcurl is missing.')
+	$(if $(WRAPPER),$(INSTALL_SHLIB) $(WRAPPER) '$(DESTDIR)$(pkglibdir)/',@echo '$(WRAPPER_LIBRARY) is left out, because libcurl is missing.')
 uninstall: uninstall-wrapper
 uninstall-wrapper:
-	rm -f '$(DESTDIR)$(pkglibdir)/vecext_fdw.so'
+	rm -f '$(DESTDIR)$(pkglibdir)/$(WRAPPER_LIBRARY)'
 
 .PHONY: core
 core $(CORE_LIB): $(shell find src/core include -type f)

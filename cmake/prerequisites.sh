@@ -1,6 +1,6 @@
 #!/bin/sh
 # prerequisites.sh: names all that the extension's build lacks, before anything is compiled.
-# It honours PG_CONFIG, CXX and CXXFLAGS.
+# It honours PG_CONFIG, CXX and CXXFLAGS, and looks where CMake will: in CMAKE_PREFIX_PATH, and for ICU by pkg-config.
 pg_config=${PG_CONFIG:-pg_config} compiler=${CXX:-c++} status=0
 
 lacks() {
@@ -8,7 +8,14 @@ lacks() {
 	status=1
 }
 
+# Prints one folder a line.
+include_folders() {
+	echo "${CMAKE_PREFIX_PATH:-}" | tr : '\n' | sed -n 's|.$|&/include|p'
+	pkg-config --variable=includedir icu-uc 2>/dev/null
+}
+
 needs_header() { # HEADER WHAT
+	include_folders | while read -r folder; do [ ! -e "$folder/$1" ] || echo found; done | grep -q found && return
 	# shellcheck disable=SC2086 # lists of words
 	printf '#if !__has_include(<%s>)\n#error\n#endif\n' "$1" | $compiler ${CXXFLAGS:-} -E -x c++ - >/dev/null 2>&1 ||
 		lacks "$2: <$1> was not found"
@@ -26,10 +33,8 @@ if $compiler --version >/dev/null 2>&1; then
 	needs_header omp.h "OpenMP, which is libomp-dev for Clang"
 	needs_header xsimd/xsimd.hpp xsimd
 	needs_header unicode/uchar.h ICU
-	needs_header libstemmer.h "Snowball's libstemmer"
-	needs_header murmurhash.h libmurmurhash
 else
 	lacks "a C++20 compiler: $compiler does not run"
 fi
-[ $status = 0 ] || echo "On Debian and Ubuntu, run: make deps-extension" >&2
+[ $status = 0 ] || echo "On Debian and Ubuntu, run \"make deps-extension\". docs/install.md has the packages of other systems." >&2
 exit $status

@@ -67,3 +67,50 @@ jobs:
         with:
           name: logs
           path: build/check/*.log
+
+  # These jobs follow docs/install.md. They are untested, so a failure does not fail the workflow yet.
+  ubuntu:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: make quickstart stop
+
+  fedora:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    continue-on-error: true
+    container: fedora:latest
+    steps:
+      - run: >
+          dnf -y install make gcc-c++ cmake python3 redhat-rpm-config postgresql-server-devel xsimd-devel libicu-devel
+          libstemmer-devel libcurl-devel postgresql-server diffutils findutils git util-linux
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: make && make install
+      - run: |
+          runuser -u postgres -- initdb -E UTF8 -A trust /tmp/data
+          runuser -u postgres -- pg_ctl -D /tmp/data -l /tmp/data/log start
+          PGUSER=postgres make installcheck
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 30
+    continue-on-error: true
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: |
+          brew install cmake postgresql@17 xsimd icu4c libomp snowball
+          echo "CMAKE_PREFIX_PATH=$(brew --prefix icu4c):$(brew --prefix libomp):$(brew --prefix)" >>"$GITHUB_ENV"
+          echo "$(brew --prefix postgresql@17)/bin" >>"$GITHUB_PATH"
+      - run: make && make install install-alias
+      - run: |
+          initdb -E UTF8 -A trust "$RUNNER_TEMP/data"
+          pg_ctl -D "$RUNNER_TEMP/data" -l "$RUNNER_TEMP/log" start
+          make installcheck

@@ -1,19 +1,17 @@
 /*
- * authenticator.cpp: keys compared in constant time, tokens checked by libjwt.
+ * authenticator.cpp: compares keys in constant time, and checks tokens.
  */
 #include "auth/authenticator.h"
 
-#include <jwt.h>
 #include <openssl/crypto.h>
 #include <openssl/sha.h>
 
 #include <array>
-#include <cstdlib>
 #include <ctime>
-#include <memory>
 #include <optional>
 
 #include "auth/claims.h"
+#include "auth/token.h"
 #include "model/error.h"
 
 namespace vecext::auth {
@@ -24,7 +22,6 @@ constexpr int64_t kLeewaySeconds = 30;
 constexpr std::string_view kBearer = "Bearer ";
 
 using Digest = std::array<unsigned char, SHA256_DIGEST_LENGTH>;
-using Token = std::unique_ptr<jwt_t, decltype(&jwt_free)>;
 
 Digest digest(std::string_view text)
 {
@@ -43,34 +40,6 @@ bool is_key(std::string_view given, const std::string &key)
 	return CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
 }
 
-/* Without a key: whether it has a token's form. */
-Token decode(const std::string &token, const std::string *key)
-{
-	jwt_t *jwt = nullptr;
-	const auto *bytes = key ? reinterpret_cast<const unsigned char *>(key->data()) : nullptr;
-	if (jwt_decode(&jwt, token.c_str(), bytes, key ? static_cast<int>(key->size()) : 0) != 0)
-		return {nullptr, jwt_free};
-	return {jwt, jwt_free};
-}
-
-std::string payload_of(jwt_t *token)
-{
-	const std::unique_ptr<char, decltype(&free)> json(jwt_get_grants_json(token, nullptr), free);
-	return json ? std::string(json.get()) : std::string();
-}
-
-/* By the header: jwt_get_alg() tells nothing of a token read without a key. */
-bool says_hs256(jwt_t *token)
-{
-	const char *algorithm = jwt_get_header(token, "alg");
-	return algorithm && std::string_view(algorithm) == "HS256";
-}
-
-bool is_signed_by(const std::string &token, const std::string &key)
-{
-	return !key.empty() && decode(token, &key) != nullptr;
-}
-
 Refusal invalid()
 {
 	return {401, "Invalid API key or JWT"};
@@ -79,12 +48,12 @@ Refusal invalid()
 /* A token that passed, or why it did not. */
 std::variant<Claims, Refusal> check_token(const std::string &token, const Keys &keys)
 {
-	const Token parsed = decode(token, nullptr);
-	if (!parsed || !says_hs256(parsed.get()))
+	const std::optional<Token> parsed = read_token(token);
+	if (!parsed)
 		return invalid();
-	if (!is_signed_by(token, keys.api_key) && !is_signed_by(token, keys.alt_api_key))
+	if (!is_signed_by(*parsed, keys.api_key) && !is_signed_by(*parsed, keys.alt_api_key))
 		return Refusal{403, "InvalidSignature"};
-	std::optional<Claims> claims = parse_claims(payload_of(parsed.get()));
+	std::optional<Claims> claims = parse_claims(parsed->payload);
 	if (!claims)
 		return invalid();
 	if (claims->expires && *claims->expires < time(nullptr) - kLeewaySeconds)

@@ -32,6 +32,7 @@ enum class ErrorKind : uint8_t {
 	kCancelled,        /* the caller asked to stop: 57014 */
 	kOutOfMemory,      /* 53200 */
 	kDiskFull,         /* no room in a file: 53100 */
+	kUnsupported,      /* this build lacks a library: 0A000 */
 };
 
 class [[nodiscard]] Status {

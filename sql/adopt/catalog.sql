@@ -108,7 +108,8 @@ EXCEPTION WHEN undefined_file OR undefined_function OR object_not_in_prerequisit
 	WHERE oid IN (SELECT amhandler FROM old_method);
 	-- Older sessions may still have pgvector in memory and write these indexes. They find the library
 	-- by its full path even without the file. Without operators, they cannot search the indexes.
-	UPDATE pg_proc SET probin = (SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR') || '/vector.so'
+	UPDATE pg_proc SET probin = (SELECT setting FROM pg_config WHERE name = 'PKGLIBDIR') || '/vector.'
+		|| CASE WHEN version() ~ 'darwin' AND current_setting('server_version_num')::int >= 160000 THEN 'dylib' ELSE 'so' END
 	WHERE oid IN (SELECT oid FROM old_function EXCEPT SELECT amhandler FROM old_method);
 	WITH gone AS (DELETE FROM pg_amop WHERE amopmethod IN (SELECT oid FROM old_method) RETURNING tableoid, oid)
 	DELETE FROM pg_depend WHERE (classid, objid) IN (TABLE gone);

@@ -4,7 +4,7 @@
 # vecext-adopt (sql/adopt/README.md).
 ADOPT_SCRIPT = vecext--pgvector--$(EXTVERSION).sql
 ALIAS_SCRIPTS = vector--0.8.6.sql vector--0.8.6--latest.sql vector--latest--0.8.6.sql $(ADOPT_SCRIPT)
-STAND_IN = $(BUILD)/alias/vector.so
+STAND_IN = $(BUILD)/alias/vector$(DLSUFFIX)
 ADOPT = $(BUILD)/alias/vecext-adopt
 EXTRA_CLEAN += $(BUILD)/alias
 
@@ -21,7 +21,7 @@ vector--latest--0.8.6.sql: $(UPGRADE_SOURCES)
 
 $(STAND_IN): src/alias/stand_in.cpp $(SERVER_STAMP)
 	@mkdir -p $(@D)
-	$(CXX) $(CXXFLAGS) $(CPPFLAGS) -fPIC -shared -o $@ $< $(LDFLAGS) $(BE_DLLLIBS)
+	$(CXX) $(CXXFLAGS) $(CPPFLAGS) -fPIC $(MODULE_FLAGS) -o $@ $< $(LDFLAGS) $(BE_DLLLIBS)
 
 # One file, so that it can be copied to any machine with psql.
 $(ADOPT): sql/adopt/vecext-adopt.sh sql/adopt/catalog.sql sql/adopt/rounding.sql sql/adopt/indexes.sql
@@ -43,6 +43,6 @@ uninstall-adopt:
 
 .PHONY: install-alias uninstall-alias
 install-alias: install $(ALIAS_SCRIPTS) $(STAND_IN)
-	sql/alias/install.sh install '$(DESTDIR)$(datadir)/extension' '$(DESTDIR)$(pkglibdir)'
+	sql/alias/install.sh install '$(DESTDIR)$(datadir)/extension' '$(DESTDIR)$(pkglibdir)' $(DLSUFFIX)
 uninstall-alias:
-	sql/alias/install.sh uninstall '$(DESTDIR)$(datadir)/extension' '$(DESTDIR)$(pkglibdir)'
+	sql/alias/install.sh uninstall '$(DESTDIR)$(datadir)/extension' '$(DESTDIR)$(pkglibdir)' $(DLSUFFIX)

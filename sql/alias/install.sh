@@ -3,11 +3,11 @@
 # takes it away. Files of that name that are not vecext's are pgvector's: they
 # are never touched, and nothing is installed beside them.
 #
-# usage: install.sh install|uninstall DIR [PKGLIBDIR]    DIR: SHAREDIR/extension
+# usage: install.sh install|uninstall DIR [PKGLIBDIR [DLSUFFIX]]    DIR: SHAREDIR/extension
 #
 # PKGLIBDIR gets the stand-in for pgvector's library (src/alias/stand_in.cpp).
 set -euo pipefail
-command=${1:?usage: install.sh install|uninstall DIR} dir=${2:?directory of extensions} libraries=${3:-}
+command=${1:?usage: install.sh install|uninstall DIR} dir=${2:?directory of extensions} libraries=${3:-} suffix=${4:-.so}
 repo=$(cd "$(dirname "$0")/../.." && pwd)
 shopt -s nullglob
 
@@ -15,13 +15,13 @@ shopt -s nullglob
 is_ours() {
 	case $1 in
 	*.control) grep -q "^module_pathname *= *'\$libdir/vecext'" "$1" ;;
-	*.so) grep -q vecext-adopt "$1" ;;
+	*"$suffix") grep -q vecext-adopt "$1" ;;
 	*) head -1 "$1" | grep -q '^-- vecext as extension vector' ;;
 	esac
 }
 
 foreign=() ours=()
-for file in "$dir"/vector.control "$dir"/vector--*.sql ${libraries:+"$libraries/vector.so"}; do
+for file in "$dir"/vector.control "$dir"/vector--*.sql ${libraries:+"$libraries/vector$suffix"}; do
 	[ -e "$file" ] || continue
 	if is_ours "$file"; then ours+=("$file"); else foreign+=("$file"); fi
 done
@@ -39,7 +39,7 @@ install)
 	install -m 644 "$repo/sql/alias/vector.control" "$repo"/vector--*.sql "$dir/"
 	if [ -n "$libraries" ]; then
 		mkdir -p "$libraries"
-		install -m 755 "$repo/build/alias/vector.so" "$libraries/"
+		install -m 755 "$repo/build/alias/vector$suffix" "$libraries/"
 	fi
 	;;
 uninstall)

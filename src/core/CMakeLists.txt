@@ -7,6 +7,7 @@
 #
 #   -DVECEXT_SANITIZE=address,undefined   instrument the library and what links it
 #   -DVECEXT_PLATFORM=posix               use the portable form of vecext/platform.h on Linux too
+#   -DVECEXT_STEMMER=OFF                  build without libstemmer, even if it is installed
 cmake_minimum_required(VERSION 3.25)
 project(vecext_core LANGUAGES CXX)
 include(${CMAKE_CURRENT_SOURCE_DIR}/../../cmake/warnings.cmake)
@@ -17,8 +18,9 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "" FORCE)
 endif()
+set(VECEXT_CORE_OPTIMIZE -O3 CACHE STRING "Optimization of the core")
 # Lines and functions of backtraces suffice; all there is to know takes a fifth longer.
-set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O3 -g1")
+set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "${VECEXT_CORE_OPTIMIZE} -g1")
 
 set(VECEXT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, separated by commas; empty for none")
 if(LINUX)
@@ -28,21 +30,37 @@ else()
 endif()
 
 find_package(OpenMP REQUIRED COMPONENTS CXX GLOBAL)
+# pkg-config knows where ICU is, also outside the usual folders.
+find_package(PkgConfig QUIET)
+if(PKG_CONFIG_FOUND AND NOT ICU_ROOT AND NOT CMAKE_CROSSCOMPILING)
+  pkg_get_variable(ICU_ROOT icu-uc prefix)
+endif()
 find_package(ICU REQUIRED COMPONENTS uc GLOBAL)
+find_path(VECEXT_XSIMD xsimd/xsimd.hpp REQUIRED)
+
 # PostgreSQL's own Snowball dictionary exports functions with the names of libstemmer's inner ones,
 # and they work on its memory. So extension.mk hides those of the archive, and a shared library must hide its own.
-find_library(VECEXT_STEMMER NAMES libstemmer.a stemmer REQUIRED)
-find_library(VECEXT_MURMURHASH NAMES libmurmurhash.a murmurhash REQUIRED)
-if(NOT VECEXT_STEMMER MATCHES "\\.a$")
-  include(CheckLibraryExists)
-  check_library_exists(${VECEXT_STEMMER} SN_create_env "" VECEXT_STEMMER_CLASHES)
-  if(VECEXT_STEMMER_CLASHES)
-    message(FATAL_ERROR "${VECEXT_STEMMER} exports the same functions as PostgreSQL. Install libstemmer.a.")
+find_library(VECEXT_STEMMER NAMES libstemmer.a stemmer)
+find_path(VECEXT_STEMMER_HEADER libstemmer.h PATH_SUFFIXES libstemmer)
+set(stemmer none)
+set(stemmer_library "")
+if(VECEXT_STEMMER AND VECEXT_STEMMER_HEADER)
+  set(stemmer snowball)
+  set(stemmer_library ${VECEXT_STEMMER})
+  if(NOT VECEXT_STEMMER MATCHES "\\.a$")
+    include(CheckLibraryExists)
+    check_library_exists(${VECEXT_STEMMER} SN_create_env "" VECEXT_STEMMER_CLASHES)
+    if(VECEXT_STEMMER_CLASHES)
+      message(FATAL_ERROR "${VECEXT_STEMMER} exports the same functions as PostgreSQL. Install libstemmer.a, "
+                          "or build without stemmers: make CMAKE_FLAGS=-DVECEXT_STEMMER=OFF")
+    endif()
   endif()
+elseif(NOT VECEXT_STEMMER STREQUAL "OFF")
+  message(NOTICE "Snowball's libstemmer was not found. This build will refuse text indexes and BM25 with a stemmer.")
 endif()
 
 get_filename_component(repo ${CMAKE_CURRENT_SOURCE_DIR}/../.. ABSOLUTE)
-set(libraries OpenMP::OpenMP_CXX ${VECEXT_STEMMER} ${VECEXT_MURMURHASH} ICU::uc)
+set(libraries OpenMP::OpenMP_CXX ${stemmer_library} ICU::uc)
 
 # Builds below ./build with the default compiler and flags share the extension's copy in
 # build/core. Any other build compiles its own.
@@ -61,7 +79,7 @@ if(NOT PROJECT_IS_TOP_LEVEL AND builds STREQUAL "${repo}/build" AND CMAKE_BUILD_
 endif()
 
 file(GLOB VECEXT_CORE_SOURCES CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp ${CMAKE_CURRENT_SOURCE_DIR}/*/*.cpp)
-list(FILTER VECEXT_CORE_SOURCES EXCLUDE REGEX "/core/platform/[^/]*$")
+list(FILTER VECEXT_CORE_SOURCES EXCLUDE REGEX "/core/(platform|stemmer)/[^/]*$")
 set(VECEXT_AVX2_SOURCES ${VECEXT_CORE_SOURCES})
 list(FILTER VECEXT_AVX2_SOURCES INCLUDE REGEX "[/_]avx2\\.cpp$")
 set(VECEXT_AVX512_SOURCES ${VECEXT_CORE_SOURCES})
@@ -105,7 +123,7 @@ set(postings ${VECEXT_CORE_SOURCES})
 list(FILTER postings INCLUDE REGEX "/core/(postings|multivector|batch)/[^/]*$")
 list(REMOVE_ITEM VECEXT_CORE_SOURCES ${postings})
 include(${repo}/cmake/unity.cmake)
-add_library(vecext_core STATIC ${apart} platform/${VECEXT_PLATFORM}.cpp)
+add_library(vecext_core STATIC ${apart} platform/${VECEXT_PLATFORM}.cpp stemmer/${stemmer}.cpp)
 unity_sources(vecext_core core ${VECEXT_CORE_SOURCES})
 unity_sources(vecext_core postings ${postings})
 target_include_directories(vecext_core PUBLIC ${CMAKE_CURRENT_SOURCE_DIR}/../../include PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/..)
@@ -114,6 +132,16 @@ target_compile_options(vecext_core PRIVATE ${VECEXT_WARNINGS} -fvisibility=hidde
 target_compile_options(vecext_core PRIVATE $<$<CXX_COMPILER_ID:Clang,AppleClang>:-Wno-pass-failed>)
 set_target_properties(vecext_core PROPERTIES POSITION_INDEPENDENT_CODE ON)
 target_link_libraries(vecext_core PUBLIC ${libraries})
+target_include_directories(vecext_core SYSTEM PRIVATE ${VECEXT_XSIMD})
+if(stemmer_library)
+  target_include_directories(vecext_core SYSTEM PRIVATE ${VECEXT_STEMMER_HEADER})
+endif()
+
+# extension.mk gives this list of files to the linker.
+set(link ${stemmer_library} ${ICU_UC_LIBRARIES} ${OpenMP_CXX_LIBRARIES})
+list(TRANSFORM link REPLACE ".+" "\"\\0\"\n")
+list(JOIN link "" link)
+file(CONFIGURE OUTPUT libvecext_core.link CONTENT "${link}")
 
 if(VECEXT_SANITIZE)
   target_compile_options(vecext_core PUBLIC -fsanitize=${VECEXT_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)

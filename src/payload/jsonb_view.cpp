@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "payload/jsonb_view.h"
+#include "vecext/decimal_text.h"
 
 namespace vecext::payload {
 
@@ -107,10 +108,7 @@ double to_double_by_text(const StoredNumeric &stored)
 			*at++ = static_cast<char>('0' + digit / unit % 10);
 	*at++ = 'e';
 	at = std::to_chars(at, text + sizeof(text), 4 * (stored.weight - count + 1)).ptr;
-	double value = 0;
-	if (std::from_chars(text, at, value).ec == std::errc::result_out_of_range)
-		value = stored.weight > 0 ? 1.7976931348623157e308 : 0;
-	return value;
+	return read_double({text, static_cast<size_t>(at - text)});
 }
 
 double to_double(const StoredNumeric &stored)

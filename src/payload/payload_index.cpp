@@ -28,6 +28,7 @@ extern "C" {
 #include "payload/library_keys.h"
 #include "payload/payload_index.h"
 #include "pg/error.h"
+#include "vecext/filter/text_libraries.h"
 
 using namespace vecext;
 using filter::FieldType;
@@ -118,6 +119,8 @@ const filter::FieldIndex &field_of_call(FmgrInfo *flinfo, FieldType type)
 			memcpy(copy, options, VARSIZE(options));
 		}
 		read_field_or_raise(type, copy, flinfo->fn_mcxt, index);
+		if (type == FieldType::kText)
+			pg::raise_if_error(filter::check_stemmer(*index->text));
 		flinfo->fn_extra = index;
 	}
 	return *static_cast<filter::FieldIndex *>(flinfo->fn_extra);
@@ -327,7 +330,15 @@ const filter::TextOptions *payload::text_options_of(Relation index, AttrNumber c
 	if (index->rd_rel->relam != GIN_AM_OID)
 		return nullptr;
 	FmgrInfo *call = index_getprocinfo(index, column, GIN_EXTRACTVALUE_PROC);
-	return call->fn_addr == vecext_payload_text_value ? field_of_call(call, FieldType::kText).text : nullptr;
+	if (call->fn_addr != vecext_payload_text_value)
+		return nullptr;
+	if (filter::has_stemmers())
+		return field_of_call(call, FieldType::kText).text;
+	/* An index that this build cannot use must not stop every query of its table. */
+	filter::FieldIndex field = {};
+	read_field_or_raise(FieldType::kText, reinterpret_cast<FieldOptions *>(options_of_call(call)), CurrentMemoryContext,
+						&field);
+	return field.text;
 }
 
 VECEXT_FUNCTION(vecext_payload_compare_bytes)
@@ -399,6 +410,7 @@ static void check_text_field(void *parsed, relopt_value *, int)
 {
 	filter::FieldIndex index = {};
 	read_field_or_raise(FieldType::kText, static_cast<FieldOptions *>(parsed), CurrentMemoryContext, &index);
+	pg::raise_if_error(filter::check_stemmer(*index.text));
 }
 
 VECEXT_FUNCTION(vecext_payload_options)

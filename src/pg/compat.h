@@ -11,6 +11,11 @@
 #include <cstddef>
 #include <cstdint>
 
+/* Without NLS, PostgreSQL makes gettext a macro. That would break this header, which libstdc++ includes later. */
+#ifdef __GLIBC__
+#include <libintl.h>
+#endif
+
 extern "C" {
 #include "postgres.h"
 

@@ -36,6 +36,8 @@ int sqlstate_of(ErrorKind kind)
 		return ERRCODE_OUT_OF_MEMORY;
 	case ErrorKind::kDiskFull:
 		return ERRCODE_DISK_FULL;
+	case ErrorKind::kUnsupported:
+		return ERRCODE_FEATURE_NOT_SUPPORTED;
 	}
 	return ERRCODE_INTERNAL_ERROR;
 }

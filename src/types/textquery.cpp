@@ -57,7 +57,7 @@ const char *write_textquery(Datum datum)
 
 } /* namespace */
 
-const filter::TextOptions &token_options(std::string_view parameters)
+const filter::TextOptions &described_token_options(std::string_view parameters)
 {
 	for (size_t i = 0; i < known_parameter_count; i++)
 		if (known_parameters[i]->json == parameters)
@@ -72,6 +72,14 @@ const filter::TextOptions &token_options(std::string_view parameters)
 		known_parameters[known_parameter_count++] = read;
 	}
 	return read->options;
+}
+
+const filter::TextOptions &token_options(std::string_view parameters)
+{
+	const filter::TextOptions &options = described_token_options(parameters);
+	if (!filter::has_stemmers())
+		pg::raise_if_error(filter::check_stemmer(options));
+	return options;
 }
 
 bm25::TextQuery textquery_from(Datum datum)

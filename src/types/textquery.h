@@ -26,6 +26,9 @@ enum class TextForm : uint8 { kText, kArray };
  * current memory context. */
 const filter::TextOptions &token_options(std::string_view parameters);
 
+/* The same, but it accepts a stemmer that this build lacks. Make no tokens with the result. */
+const filter::TextOptions &described_token_options(std::string_view parameters);
+
 /* The result lies in the current memory context, and does not point into the datum. */
 bm25::TextQuery textquery_from(Datum datum);
 Datum textquery_datum(const bm25::TextQuery &query);

@@ -50,7 +50,7 @@ IndexVersions versions_of(Relation index)
 		return versions;
 	if (index->rd_indam->ambuild == inverted::inverted_build &&
 		inverted::is_text(inverted::opclass_traits(index).kind)) {
-		versions.add_tokenizer(types::token_options(inverted::text_parameters(index)));
+		versions.add_tokenizer(types::described_token_options(inverted::text_parameters(index)));
 		versions.recorded = inverted::read_text_libraries(index);
 		return versions;
 	}
@@ -71,6 +71,11 @@ void warn_if_changed(Relation index)
 		if (recorded == 0 || recorded == current)
 			continue;
 		const char *name = RelationGetRelationName(index);
+		if (library == filter::TextLibrary::kSnowball && !filter::has_stemmers()) {
+			ereport(WARNING, errmsg("index \"%s\" needs libstemmer, which this build of vecext lacks", name),
+					errdetail("Statements that search or change the index fail."));
+			continue;
+		}
 		ereport(WARNING,
 				errmsg("index \"%s\" was built with %s %s, but this server has %s", name, filter::library_name(library),
 					   filter::version_name(library, recorded).data(), filter::version_name(library, current).data()),

@@ -19,7 +19,7 @@ done
 cp -au cmake include src sql Makefile extension.mk vecext.control "$copy/"
 cp -au vecext--*.sql vector--*.sql "$copy/"
 cp -au test/harness "$copy/test/"
-cp -au build/core/libvecext_core.a "$copy/build/core/"
+cp -au build/core/libvecext_core.{a,link} "$copy/build/core/"
 [ ! -d build/extension ] || cp -au build/extension "$copy/build/"
 # cp took the objects of the release along: those with points must be made anew,
 # unless this did so before.

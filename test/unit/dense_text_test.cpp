@@ -12,6 +12,7 @@
 #include <cmath>
 #include <cstdlib>
 #include <cstring>
+#include <limits>
 #include <random>
 #include <sstream>
 #include <string>
@@ -20,6 +21,7 @@
 #include <gtest/gtest.h>
 
 #include "core/text/float_token.h"
+#include "vecext/decimal_text.h"
 
 namespace vecext {
 namespace {
@@ -214,6 +216,37 @@ TEST(FloatToken, ReadsPrintedFloatsBack)
 		EXPECT_EQ(std::bit_cast<uint32_t>(read_float(text, text + length).value), std::bit_cast<uint32_t>(value))
 			<< text;
 	}
+}
+
+void expect_double(std::string_view text, double value)
+{
+	EXPECT_EQ(std::bit_cast<uint64_t>(read_double(text)), std::bit_cast<uint64_t>(value)) << text;
+	EXPECT_EQ(std::bit_cast<uint64_t>(read_any_double(text)), std::bit_cast<uint64_t>(value)) << text;
+}
+
+TEST(DecimalText, ReadsPrintedDoublesBackInBothWays)
+{
+	std::mt19937_64 random(7);
+	for (int i = 0; i < 20'000; i++) {
+		const double value = std::bit_cast<double>(random());
+		char text[32];
+		if (std::isfinite(value))
+			expect_double({text, static_cast<size_t>(snprintf(text, sizeof text, "%.17g", value))}, value);
+	}
+}
+
+TEST(DecimalText, StaysInTheRangeAndInTheText)
+{
+	constexpr double kLargest = std::numeric_limits<double>::max();
+	expect_double("1e400", kLargest);
+	expect_double("-0.1e400", -kLargest);
+	expect_double(std::string(1500, '9') + "e-1", kLargest);
+	expect_double("-1e-400", -0.0);
+	expect_double("5e-324", std::numeric_limits<double>::denorm_min());
+	expect_double("0012e-1", 1.2);
+	expect_double(std::string_view("1.57", 3), 1.5);
+	for (const size_t length : {999, 1000, 1001})
+		expect_double("0.5" + std::string(length - 3, '0'), 0.5);
 }
 
 TEST(FloatToken, DoesNotLookAtTheLocale)

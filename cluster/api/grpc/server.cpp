@@ -8,8 +8,11 @@
  */
 #include "api/grpc/server.h"
 
-#include <google/protobuf/stubs/logging.h>
+#include <google/protobuf/stubs/common.h>
 #include <spdlog/spdlog.h>
+#if GOOGLE_PROTOBUF_VERSION < 4022000
+#include <google/protobuf/stubs/logging.h>
+#endif
 
 #include <deque>
 #include <mutex>
@@ -105,10 +108,14 @@ Outgoing outgoing_of(Reply reply)
 	return outgoing;
 }
 
-/* What is wrong with a message its caller is told. */
-void log_message_error(google::protobuf::LogLevel, const char *, int, const std::string &text)
+/* The caller is told what is wrong with a message. From version 22 on, Protobuf writes to Abseil's log instead. */
+void quiet_message_errors()
 {
-	spdlog::debug("protobuf: {}", text);
+#if GOOGLE_PROTOBUF_VERSION < 4022000
+	google::protobuf::SetLogHandler([](google::protobuf::LogLevel, const char *, int, const std::string &text) {
+		spdlog::debug("protobuf: {}", text);
+	});
+#endif
 }
 
 /* A failure, such as a lack of memory, ends only its connection. */
@@ -137,7 +144,7 @@ public:
 		  listener_(*this, options.threads, options.at_once, options.max_slow)
 	{
 		static std::once_flag once;
-		std::call_once(once, [] { google::protobuf::SetLogHandler(log_message_error); });
+		std::call_once(once, quiet_message_errors);
 		if (!listener_.arm(EPOLL_CTL_ADD, more_.get(), {EPOLLIN | EPOLLET, {.u64 = kMoreEvent}}))
 			throw std::runtime_error("cannot wait for gRPC's events");
 		const auto tls = options.tls

@@ -5,12 +5,25 @@
 
 #include <absl/synchronization/mutex.h>
 #include <grpc/grpc.h>
-#include <grpc/support/log.h>
 #include <spdlog/spdlog.h>
+#if __has_include(<grpcpp/version_info.h>)
+#include <grpcpp/version_info.h>
+#endif
+
+/* From 1.65 on, gRPC writes to Abseil's log. */
+#if GRPC_CPP_VERSION_MINOR >= 65
+#include <absl/log/globals.h>
+#include <absl/log/initialize.h>
+#include <absl/log/log_sink.h>
+#include <absl/log/log_sink_registry.h>
+#else
+#include <grpc/support/log.h>
+#endif
 
 #include <array>
 #include <atomic>
 #include <mutex>
+#include <string_view>
 
 #include "peer/rpc/call.h"
 
@@ -31,11 +44,36 @@ bool may_warn(unsigned line)
 	return true;
 }
 
-void log_library_message(gpr_log_func_args *message)
+void log_library_message(bool is_error, int line, std::string_view text)
 {
-	const bool warns = message->severity == GPR_LOG_SEVERITY_ERROR && may_warn(message->line);
-	spdlog::log(warns ? spdlog::level::warn : spdlog::level::debug, "grpc: {}", message->message);
+	const bool warns = is_error && may_warn(static_cast<unsigned>(line));
+	spdlog::log(warns ? spdlog::level::warn : spdlog::level::debug, "grpc: {}", text);
 }
+
+#if GRPC_CPP_VERSION_MINOR >= 65
+class LibraryLog final : public absl::LogSink {
+public:
+	void Send(const absl::LogEntry &entry) override
+	{
+		log_library_message(entry.log_severity() >= absl::LogSeverity::kError, entry.source_line(),
+							{entry.text_message().data(), entry.text_message().size()});
+	}
+};
+
+void take_over_log()
+{
+	absl::InitializeLog();
+	absl::SetStderrThreshold(absl::LogSeverityAtLeast::kFatal);
+	absl::AddLogSink(new LibraryLog()); /* the library's threads may log until the process ends */
+}
+#else
+void take_over_log()
+{
+	gpr_set_log_function([](gpr_log_func_args *message) {
+		log_library_message(message->severity == GPR_LOG_SEVERITY_ERROR, message->line, message->message);
+	});
+}
+#endif
 
 } /* namespace */
 
@@ -45,7 +83,7 @@ void set_up_library()
 	std::call_once(once, [] {
 		/* Debian builds Abseil with this debugging aid on. It takes about a quarter of a call's CPU time. */
 		absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
-		gpr_set_log_function(log_library_message);
+		take_over_log();
 		grpc_init();
 	});
 }

@@ -20,6 +20,11 @@ inline bool uses_library(const TextOptions &options, TextLibrary library)
 	return library == TextLibrary::kIcu || options.stemmer != nullptr;
 }
 
+/* False in a build without libstemmer. Its tokens would be wrong for options with a stemmer, so
+ * whoever makes tokens from a user's options calls check_stemmer() first. */
+bool has_stemmers() noexcept;
+Status check_stemmer(const TextOptions &options) noexcept;
+
 /* Never 0. For ICU, it is the major version. Snowball does not tell its version, so this is a hash
  * of the names of its algorithms and of some stems. May throw std::bad_alloc. */
 uint32_t library_version(TextLibrary library);
@@ -29,7 +34,7 @@ inline constexpr uint32_t kSnowball22 = 0x30974637;
 
 const char *library_name(TextLibrary library) noexcept;
 
-/* For people: "72", "2.2", or the hash of another Snowball. It ends with a zero. */
+/* For people: "72", "2.2", "none", or the hash of another Snowball. It ends with a zero. */
 std::array<char, 16> version_name(TextLibrary library, uint32_t version) noexcept;
 
 } /* namespace vecext::filter */

@@ -8,12 +8,12 @@
 #include <cmath>
 #include <cstdlib>
 
-#include <murmurhash.h>
 #include <unicode/uchar.h>
 
 #include "core/bm25/tokens.h"
 #include "core/embed/words.h"
 #include "core/filter/letters.h"
+#include "core/murmur_hash.h"
 #include "vecext/bm25.h"
 #include "vecext/sparse_limits.h"
 
@@ -26,9 +26,7 @@ constexpr uint32_t kMaxUnmergedTerms = 1 << 17;
 
 uint32_t term_index(std::string_view token)
 {
-	uint32_t hash;
-	lmmh_x86_32(token.data(), static_cast<unsigned>(token.size()), 0, &hash);
-	return static_cast<uint32_t>(std::abs(int64_t{static_cast<int32_t>(hash)}));
+	return static_cast<uint32_t>(std::abs(int64_t{static_cast<int32_t>(murmur_hash(token, 0))}));
 }
 
 bool separates_tokens(char32_t c, filter::Tokenizer tokenizer)

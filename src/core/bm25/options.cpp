@@ -10,6 +10,7 @@
 #include "core/filter/stopwords.h"
 #include "core/filter/text_options.h"
 #include "vecext/bm25.h"
+#include "vecext/filter/text_libraries.h"
 
 namespace vecext::bm25 {
 
@@ -129,8 +130,10 @@ Status read_object(std::string_view json, std::string_view default_language, Are
 Status read_options(std::string_view json, UnknownOptions unknown, Arena arena, Options *options)
 {
 	*options = {};
-	return read_object(json, R"("english")", arena, &options->tokens,
-					   [&](const JsonMember &option) { return read_one_option(option, unknown, options); });
+	const Status status = read_object(json, R"("english")", arena, &options->tokens, [&](const JsonMember &option) {
+		return read_one_option(option, unknown, options);
+	});
+	return status.is_ok() ? filter::check_stemmer(options->tokens) : status;
 }
 
 Status read_parameters(std::string_view json, Arena arena, filter::TextOptions *tokens)

@@ -7,6 +7,7 @@
 #include "core/filter/source.h"
 #include "core/filter/tests.h"
 #include "vecext/filter/filter.h"
+#include "vecext/filter/text_libraries.h"
 
 namespace vecext::filter {
 
@@ -361,7 +362,7 @@ Status read_field(const Place &place, Arena arena, ArenaVector<SchemaField> *fie
 	if (!options.is_ok())
 		return place.refuse(options.status().message());
 	fields->back().text = options.value();
-	return Status::ok();
+	return check_stemmer(*options.value());
 }
 
 } /* namespace */

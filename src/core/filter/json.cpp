@@ -9,6 +9,8 @@
 
 #include <charconv>
 
+#include "vecext/decimal_text.h"
+
 namespace vecext::filter {
 
 const JsonValue *JsonValue::find(std::string_view key) const
@@ -202,8 +204,6 @@ private:
 		return *at > start;
 	}
 
-	/* from_chars leaves a value out of range alone; JSON has no infinity, so it
-	 * becomes the largest float of its sign, or zero. */
 	static JsonNumber to_number(const char *start, const char *end, bool integer)
 	{
 		JsonNumber number = {0, 0, false};
@@ -215,18 +215,8 @@ private:
 		uint64_t bits = 0;
 		number.is_unsigned = integer && std::from_chars(start, end, bits).ec == std::errc();
 		number.integer = static_cast<int64_t>(bits);
-		if (std::from_chars(start, end, number.value).ec == std::errc::result_out_of_range)
-			number.value = out_of_range(start, end);
+		number.value = read_double({start, static_cast<size_t>(end - start)});
 		return number;
-	}
-
-	static double out_of_range(const char *start, const char *end)
-	{
-		const std::string_view text(start, static_cast<size_t>(end - start));
-		const size_t exponent = text.find_first_of("eE");
-		const bool tiny = exponent != text.npos && exponent + 1 < text.size() && text[exponent + 1] == '-';
-		const double size = tiny || text.starts_with("0.") || text.starts_with("-0.") ? 0 : 1.7976931348623157e308;
-		return *start == '-' ? -size : size;
 	}
 
 	bool read_string(std::string_view *text)

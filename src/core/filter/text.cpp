@@ -1,8 +1,5 @@
 /*
  * text.cpp: tokens of texts, see text.h.
- *
- * Snowball's stemmers are made once per thread and kept: making one costs more than
- * cutting a document.
  */
 #include "vecext/filter/text.h"
 
@@ -10,44 +7,16 @@
 #include <cstring>
 #include <string>
 
-#include <libstemmer.h>
-
 #include "core/embed/words.h"
 #include "core/filter/letters.h"
 #include "core/filter/text_code.h"
 #include "core/filter/text_multilingual.h"
 #include "core/filter/text_scripts.h"
+#include "core/stemmer/stemmer.h"
 
 namespace vecext::filter {
 
 namespace {
-
-/* One stemmer per algorithm and thread; the names are pointers to constants. */
-sb_stemmer *stemmer_for(const char *algorithm)
-{
-	static thread_local struct {
-		const char *algorithm;
-		sb_stemmer *stemmer;
-	} cache[64];
-	for (auto &entry : cache) {
-		if (!entry.algorithm)
-			entry = {algorithm, sb_stemmer_new(algorithm, "UTF_8")};
-		if (entry.algorithm == algorithm)
-			return entry.stemmer;
-	}
-	return nullptr;
-}
-
-void stem(const char *algorithm, std::string *token)
-{
-	sb_stemmer *stemmer = stemmer_for(algorithm);
-	if (!stemmer)
-		return;
-	const auto *stemmed =
-		sb_stemmer_stem(stemmer, reinterpret_cast<const sb_symbol *>(token->data()), static_cast<int>(token->size()));
-	if (stemmed)
-		token->assign(reinterpret_cast<const char *>(stemmed), static_cast<size_t>(sb_stemmer_length(stemmer)));
-}
 
 size_t count_characters(std::string_view text)
 {
@@ -95,7 +64,7 @@ public:
 			return false;
 		keep_unstemmed();
 		if (options_.stemmer)
-			stem(options_.stemmer, &token_);
+			stemmer::stem(options_.stemmer, &token_);
 		return visit_stem(token_);
 	}
 
@@ -142,7 +111,7 @@ private:
 			/* This frequent ending has its accent only in the singular. */
 			if (options_.ascii_folding && word->ends_with("cion") && strcmp(options_.stemmer, "spanish") == 0)
 				word->replace(word->size() - 2, 1, "ó");
-			stem(options_.stemmer, word);
+			stemmer::stem(options_.stemmer, word);
 		}
 		if (options_.ascii_folding)
 			fold_to_ascii(word);

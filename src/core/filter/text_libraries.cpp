@@ -6,15 +6,18 @@
 #include <cstdio>
 #include <string>
 
-#include <libstemmer.h>
-#include <murmurhash.h>
 #include <unicode/uversion.h>
 
 #include "core/filter/stopwords.h"
+#include "core/murmur_hash.h"
+#include "core/stemmer/stemmer.h"
 
 namespace vecext::filter {
 
 namespace {
+
+/* All fingerprints are odd. */
+constexpr uint32_t kNoSnowball = 2;
 
 /* A change to this list would make all indexes look outdated. */
 constexpr struct {
@@ -43,14 +46,12 @@ uint32_t snowball_fingerprint()
 		static_cast<std::string *>(to)->append(word).push_back(' ');
 		return false;
 	};
-	for (const char **name = sb_stemmer_list(); *name != nullptr; name++)
+	for (const char *const *name = stemmer::algorithms(); *name != nullptr; name++)
 		append(&behaviour, *name);
 	for (const auto &[language, words] : kStemProbes)
 		visit_tokens({.tokenizer = Tokenizer::kWhitespace, .lowercase = false, .stemmer = snowball_algorithm(language)},
 					 words, TextSide::kDocument, {append, &behaviour});
-	uint32_t hash = 0;
-	lmmh_x86_32(behaviour.data(), static_cast<unsigned>(behaviour.size()), 0, &hash);
-	return hash | 1;
+	return murmur_hash(behaviour, 0) | 1;
 }
 
 uint32_t icu_major_version()
@@ -62,13 +63,28 @@ uint32_t icu_major_version()
 
 } /* namespace */
 
+bool has_stemmers() noexcept
+{
+	return *stemmer::algorithms() != nullptr;
+}
+
+Status check_stemmer(const TextOptions &options) noexcept
+{
+	if (options.stemmer == nullptr || has_stemmers())
+		return Status::ok();
+	return Status::error(ErrorKind::kUnsupported,
+						 "the stemmer \"%s\" needs libstemmer, which this build of vecext lacks", options.stemmer)
+		.hint(
+			R"(Install Snowball's libstemmer, run "make clean", and build again. Or set "stemmer": {"type": "none"}.)");
+}
+
 uint32_t library_version(TextLibrary library)
 {
 	if (library == TextLibrary::kIcu) {
 		static const uint32_t icu = icu_major_version();
 		return icu;
 	}
-	static const uint32_t snowball = snowball_fingerprint();
+	static const uint32_t snowball = has_stemmers() ? snowball_fingerprint() : kNoSnowball;
 	return snowball;
 }
 
@@ -79,6 +95,8 @@ const char *library_name(TextLibrary library) noexcept
 
 std::array<char, 16> version_name(TextLibrary library, uint32_t version) noexcept
 {
+	if (library == TextLibrary::kSnowball && version == kNoSnowball)
+		return {"none"};
 	std::array<char, 16> name = {"2.2"};
 	if (library == TextLibrary::kIcu || version != kSnowball22)
 		(void)snprintf(name.data(), name.size(), library == TextLibrary::kIcu ? "%u" : "%08x", version);

@@ -6,19 +6,11 @@
 #include <chrono>
 #include <cstring>
 
-#include <murmurhash.h>
-
+#include "core/murmur_hash.h"
 #include "vecext/postings/text.h"
 
 namespace vecext::postings {
 namespace {
-
-uint32_t murmur_of(std::string_view bytes, uint32_t seed)
-{
-	uint32_t hash = 0;
-	lmmh_x86_32(bytes.data(), static_cast<unsigned>(bytes.size()), seed, &hash);
-	return hash;
-}
 
 /* Users can choose tokens with one key, so a set needs a hash that they do not know. */
 uint32_t seeded_hash(std::string_view bytes)
@@ -50,9 +42,9 @@ std::string_view stem_of(std::string_view inflection, char (&stem)[kWholeWordByt
 uint32_t token_key(std::string_view token) noexcept
 {
 	constexpr size_t kEndBytes = 128;
-	uint32_t hash = murmur_of(token.substr(0, kEndBytes), static_cast<uint32_t>(token.size()));
+	uint32_t hash = murmur_hash(token.substr(0, kEndBytes), static_cast<uint32_t>(token.size()));
 	if (token.size() > kEndBytes)
-		hash = murmur_of(token.substr(token.size() - kEndBytes), hash);
+		hash = murmur_hash(token.substr(token.size() - kEndBytes), hash);
 	return std::max(hash, kLengthKeys);
 }
 

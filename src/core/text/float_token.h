@@ -4,6 +4,8 @@
  */
 #pragma once
 
+#include <string_view>
+
 namespace vecext {
 
 struct FloatToken {
@@ -16,5 +18,8 @@ struct FloatToken {
 /* Reads at `at`. `limit` is the position of the text's terminating zero. Leading
  * white space belongs to the caller. */
 FloatToken read_float(const char *at, const char *limit) noexcept;
+
+/* read_double() of vecext/decimal_text.h without its shortcut, which some standard libraries lack. */
+double read_any_double(std::string_view text);
 
 } /* namespace vecext */

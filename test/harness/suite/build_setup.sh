@@ -15,6 +15,27 @@ like "$(make CXX=absent++ 2>&1)" 'absent[+]+ does not run' "so it does for the c
 werrors() { make -s -f extension.mk flags WERROR="$1" --eval 'flags: ; @echo $(PG_CXXFLAGS)' | grep -c -- -Werror; }
 is "$(werrors '') $(werrors yes)" "0 1" "warnings are errors only on request"
 
+# A PostgreSQL without NLS, whose old glibc had <xlocale.h>.
+mkdir -p "$tap_work/postgresql"
+{ echo '#include <xlocale.h>' && grep -v 'define ENABLE_NLS' "$(pg_config --includedir-server)/pg_config.h"; } >"$tap_work/postgresql/pg_config.h"
+cp "$(pg_config --includedir-server)"/{c,postgres}.h "$tap_work/postgresql/"
+printf '#include "pg/compat.h"\n#ifdef ENABLE_NLS\n#error\n#endif\n#include <locale>\n#include <chrono>\n' >"$tap_work/late.cpp"
+# shellcheck disable=SC2016 # make's variables
+ok "standard headers can follow those of a PostgreSQL without NLS" make -s -f extension.mk late FOLDER="$tap_work" \
+	--eval 'late: ; $(COMPILER_CXX) -std=c++20 -fsyntax-only -isystem $(FOLDER)/postgresql $(CPPFLAGS) $(FOLDER)/late.cpp'
+
+# quickstart_with PROGRAM SCRIPT: what it says where that program is the script.
+quickstart_with() {
+	rm -rf "$tap_work/programs" && mkdir "$tap_work/programs"
+	printf '#!/bin/sh\n%s\n' "$2" >"$tap_work/programs/$1"
+	chmod +x "$tap_work/programs/$1"
+	PATH=$tap_work/programs:$PATH make quickstart 2>&1 && echo "It went on."
+}
+ways='docker compose -f cluster/packaging/compose.yaml.*make wheel.*Error 1$'
+like "$(quickstart_with uname 'echo Darwin')" "needs Linux, and this system is Darwin.*$ways" "on a Mac, the quickstart names what works"
+like "$(quickstart_with getconf 'exit 1')" "needs glibc.*$ways" "so it does with musl"
+like "$(quickstart_with cmake 'echo No gRPC >&2; exit 1')" "No gRPC.*A library of vecextd is missing.*$ways" "and without a library, before it compiles"
+
 has_tools apt-cache || { skip "package lists" "$missing" && done_testing && exit; }
 mkdir -p "$tap_work/empty"
 printf '%s\n' "Dir \"$tap_work/empty\";" "Dir::State::status \"$tap_work/archive\";" \

@@ -51,14 +51,14 @@ lint_go() {
 
 # Prints unity files of the C++ sources, part by part. clang-tidy spends most of its time in
 # system headers, and so reads them once for many sources. A fuzzer has its own entry point, and
-# so has the library of stand_in.cpp. posix.cpp has the same functions as linux.cpp.
+# so has the library of stand_in.cpp. posix.cpp has the same functions as linux.cpp, and none.cpp as snowball.cpp.
 tidy_units() {
 	local sources part parts=0
 	sources=$(files cpp none | grep -vE '[/_]neon(_dot)?\.cpp$') # the suite arm64 checks those
-	grep -E '(_fuzz|main|posix|stand_in)\.cpp$' <<<"$sources"
+	grep -E '(_fuzz|main|posix|stemmer/none|stand_in)\.cpp$' <<<"$sources"
 	for part in src/core 'src/(?!core)' cluster test/unit/cluster 'test/unit/(?!cluster)' 'test/(?!unit)' bench cmake gpu; do
 		parts=$((parts + 1))
-		grep -P "^$part" <<<"$sources" | grep -vE '(_fuzz|main|posix|stand_in)\.cpp$' | xargs -r cmake/unity.py "$1/$parts" ||
+		grep -P "^$part" <<<"$sources" | grep -vE '(_fuzz|main|posix|stemmer/none|stand_in)\.cpp$' | xargs -r cmake/unity.py "$1/$parts" ||
 			[ "${PIPESTATUS[2]}" = 0 ] || return 1
 	done
 }

@@ -2,10 +2,11 @@
  * auth_test.cpp: keys and tokens.
  */
 #include <gtest/gtest.h>
-#include <jwt.h>
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
 
+#include <algorithm>
 #include <ctime>
-#include <memory>
 
 #include "auth/authenticator.h"
 #include "model/error.h"
@@ -15,16 +16,40 @@ namespace {
 
 constexpr char kKey[] = "the full key", kOther[] = "another full key", kReadOnly[] = "reader";
 
-std::string token(const std::string &claims, const std::string &key = kKey, jwt_alg_t algorithm = JWT_ALG_HS256)
+std::string base64(const std::string &bytes)
 {
-	jwt_t *jwt = nullptr;
-	jwt_new(&jwt);
-	jwt_set_alg(jwt, algorithm, reinterpret_cast<const unsigned char *>(key.data()),
-				algorithm == JWT_ALG_NONE ? 0 : static_cast<int>(key.size()));
-	jwt_add_grants_json(jwt, claims.c_str());
-	const std::unique_ptr<char, decltype(&free)> text(jwt_encode_str(jwt), free);
-	jwt_free(jwt);
-	return text.get();
+	std::string text(2 * bytes.size() + 5, '\0');
+	text.resize(EVP_EncodeBlock(reinterpret_cast<unsigned char *>(text.data()),
+								reinterpret_cast<const unsigned char *>(bytes.data()), static_cast<int>(bytes.size())));
+	return text;
+}
+
+std::string base64url(const std::string &bytes)
+{
+	std::string text = base64(bytes);
+	std::erase(text, '=');
+	std::ranges::replace(text, '+', '-');
+	std::ranges::replace(text, '/', '_');
+	return text;
+}
+
+std::string with_signature(const std::string &parts, const std::string &key = kKey, const EVP_MD *hash = EVP_sha256())
+{
+	unsigned char digest[EVP_MAX_MD_SIZE];
+	unsigned size = 0;
+	HMAC(hash, key.data(), static_cast<int>(key.size()), reinterpret_cast<const unsigned char *>(parts.data()),
+		 parts.size(), digest, &size);
+	return parts + "." + base64url(std::string(digest, digest + size));
+}
+
+std::string parts_of(const std::string &claims, const std::string &header = R"({"alg":"HS256","typ":"JWT"})")
+{
+	return base64url(header) + "." + base64url(claims);
+}
+
+std::string token(const std::string &claims, const std::string &key = kKey)
+{
+	return with_signature(parts_of(claims), key);
 }
 
 Authenticator authenticator(std::function<bool(const ValueExists &)> exists = {})
@@ -102,13 +127,79 @@ TEST(Token, MustBeSignedByAFullKey)
 	const Authenticator a = authenticator();
 	EXPECT_EQ(outcome(a, token("{}", "wrong")), "403 InvalidSignature");
 	EXPECT_EQ(outcome(a, token("{}", kReadOnly)), "403 InvalidSignature");
-	EXPECT_EQ(outcome(a, token("{}", kKey, JWT_ALG_HS384)), kInvalid);
-	EXPECT_EQ(outcome(a, token("{}", kKey, JWT_ALG_NONE)), kInvalid);
+	EXPECT_EQ(outcome(a, with_signature(parts_of("{}", R"({"alg":"HS384"})"), kKey, EVP_sha384())), kInvalid);
+	EXPECT_EQ(outcome(a, parts_of("{}", R"({"alg":"none"})") + "."), kInvalid);
 	std::string altered = token(R"({"access":"r"})");
 	altered[altered.size() / 2] ^= 1;
 	EXPECT_NE(outcome(a, altered), "read");
 	EXPECT_EQ(outcome(a, "a.b.c"), kInvalid);
 	EXPECT_EQ(outcome(a, "a.b"), kInvalid);
+}
+
+/* The example of RFC 7515, A.1. Its signature is right, and it expired in 2011. */
+TEST(Token, HasTheSignatureOfTheStandard)
+{
+	const std::string encoded_key =
+		"AyM1SysPpbyDfgZld3umj1qzKObwVMkoqQ+EstJQLr/T+1qS0gZH75aKtMN3Yj0iPS4hcgUuTwjAzZr1Z9CAow==";
+	unsigned char key[66];
+	EVP_DecodeBlock(key, reinterpret_cast<const unsigned char *>(encoded_key.data()),
+					static_cast<int>(encoded_key.size()));
+	EXPECT_EQ(outcome(Authenticator(Keys{std::string(key, key + 64), "", "", true}, {}),
+					  "eyJ0eXAiOiJKV1QiLA0KICJhbGciOiJIUzI1NiJ9."
+					  "eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVlfQ."
+					  "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk"),
+			  "403 ExpiredSignature");
+}
+
+TEST(Token, NeedsItsWholeSignatureAndNoMore)
+{
+	const std::string good = token("{}");
+	for (const std::string &text : {parts_of("{}") + ".", good.substr(0, good.size() - 1), good + "=", good + ".x"})
+		EXPECT_EQ(outcome(authenticator(), text), "403 InvalidSignature") << text;
+	EXPECT_EQ(outcome(Authenticator(Keys{kKey, "", "", true}, {}), token("{}", "")), "403 InvalidSignature");
+}
+
+TEST(Token, NeedsAHeaderForHs256)
+{
+	const auto with_header = [](const char *header) {
+		return outcome(authenticator(), with_signature(parts_of("{}", header)));
+	};
+	for (const char *header :
+		 {R"({"alg":"HS256"})", R"({"alg":"HS256","typ":"jwt","kid":"a"})", R"({"alg":"HS256","typ":null})"})
+		EXPECT_EQ(with_header(header), "full") << header;
+	for (const char *header : {"", "{}", "[]", R"({"alg":"hs256"})", R"({"alg":256})",
+							   R"({"alg":"HS256","alg":"none"})", R"({"alg":"HS256","typ":"at+jwt"})"})
+		EXPECT_EQ(with_header(header), kInvalid) << header;
+}
+
+TEST(Token, NeedsAnObjectThatPostgresqlCanRead)
+{
+	for (const char *claims : {"", "7", "[]", "{} x", R"({"a":"\u0000"})", R"({"a":[{"\u0000":1}]})",
+							   "{\"a\":\"\xff\"}", R"({"a":9223372036854775808})"})
+		EXPECT_EQ(outcome(authenticator(), token(claims)), kInvalid) << claims;
+	EXPECT_EQ(outcome(authenticator(), token("{\"a\":" + std::string(5000, '[') + std::string(5000, ']') + "}")),
+			  kInvalid);
+	for (const char *part : {"e30!", "e3 0", "e", "===="})
+		EXPECT_EQ(outcome(authenticator(), with_signature(base64url(R"({"alg":"HS256"})") + "." + part)), kInvalid)
+			<< part;
+}
+
+TEST(Token, MayHaveEitherAlphabetAndPadding)
+{
+	for (const char *claims : {R"({"a":"???>>>"})", R"({"a":"???>>>1"})", R"({"a":"???>>>12"})"}) {
+		EXPECT_EQ(outcome(authenticator(), token(claims)), "full") << claims;
+		EXPECT_EQ(outcome(authenticator(), with_signature(base64(R"({"alg":"HS256"})") + "." + base64(claims))), "full")
+			<< claims;
+	}
+}
+
+/* PostgreSQL's policies read the claims too, and jsonb keeps the last of two members. */
+TEST(Token, GivesAllReadersTheSameClaims)
+{
+	const std::string text = token(R"({"access":"m", "a":{"z":1.0,"y":"\u00e4\n"}, "b":[null,true,-1], "access":"r"})");
+	EXPECT_EQ(outcome(authenticator(), text), "read");
+	EXPECT_EQ(std::get<Access>(authenticator().authenticate(text, "")).claims(),
+			  R"({"a":{"y":"ä\n","z":1.0},"access":"r","b":[null,true,-1]})");
 }
 
 TEST(Token, ExpiresWithLeeway)
