@@ -26,10 +26,10 @@ ok "standard headers can follow those of a PostgreSQL without NLS" make -s -f ex
 
 # quickstart_with PROGRAM SCRIPT: what it says where that program is the script.
 quickstart_with() {
-	rm -rf "$tap_work/bin" && mkdir "$tap_work/bin"
-	printf '#!/bin/sh\n%s\n' "$2" >"$tap_work/bin/$1"
-	chmod +x "$tap_work/bin/$1"
-	PATH=$tap_work/bin:$PATH make quickstart 2>&1 && echo "It went on."
+	rm -rf "$tap_work/programs" && mkdir "$tap_work/programs"
+	printf '#!/bin/sh\n%s\n' "$2" >"$tap_work/programs/$1"
+	chmod +x "$tap_work/programs/$1"
+	PATH=$tap_work/programs:$PATH make quickstart 2>&1 && echo "It went on."
 }
 ways='docker compose -f cluster/packaging/compose.yaml.*make wheel.*Error 1$'
 like "$(quickstart_with uname 'echo Darwin')" "needs Linux, and this system is Darwin.*$ways" "on a Mac, the quickstart names what works"
