@@ -83,7 +83,7 @@ VECEXT_FUNCTION(hnsw_recall)
 		run.sample_array(PG_GETARG_ARRAYTYPE_P(4), sample, k);
 	} else {
 		run.sample_rows(sample, k);
-		run.hide_sampled_rows(GraphRecallRun::FewGroups::kHideIfTight);
+		run.hide_sampled_rows(hnsw::GraphRecallRun::FewGroups::kHideIfTight);
 	}
 	run.find_nearest();
 	const double recall = has_queries ? run.mean_recall() : 1 - run.corrected(1 - run.mean_recall(), k);
