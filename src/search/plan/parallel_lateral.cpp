@@ -69,6 +69,16 @@ bool can_run_in_worker(PlannerInfo *root, const RelOptInfo *rel, const RangeTblE
 		   is_parallel_safe(root, reinterpret_cast<Node *>(rel->reltarget->exprs));
 }
 
+/* add_partial_path() would free the paths that this one beats, but the table's Gather may use them already. */
+void insert_partial_path(RelOptInfo *rel, Path *path)
+{
+	int place = 0;
+	while (place < list_length(rel->partial_pathlist) &&
+		   static_cast<const Path *>(list_nth(rel->partial_pathlist, place))->total_cost <= path->total_cost)
+		place++;
+	rel->partial_pathlist = list_insert_nth(rel->partial_pathlist, place, path);
+}
+
 /* PostgreSQL chooses the workers by a table's pages, which say little about the searches for its rows. */
 void divide_outer_table(PlannerInfo *root, RelOptInfo *outer)
 {
@@ -80,7 +90,7 @@ void divide_outer_table(PlannerInfo *root, RelOptInfo *outer)
 	const int workers =
 		compute_parallel_worker(outer, outer->rows * kPagesPerSearch, -1, max_parallel_workers_per_gather);
 	if (workers > 0)
-		add_partial_path(outer, create_seqscan_path(root, outer, nullptr, workers));
+		insert_partial_path(outer, create_seqscan_path(root, outer, nullptr, workers));
 }
 
 } /* namespace */
