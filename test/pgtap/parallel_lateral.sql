@@ -66,6 +66,13 @@ SELECT is_serial(pairs('note', 'note') || ' WHERE in_leader(n.id)', 'also in a c
 SELECT is_serial(format('SELECT (SELECT count FROM (%s) t) FROM few f', pairs('note WHERE kind = f.kind', 'note')),
 	'a value from above the join stays in the leader');
 
+-- PostgreSQL has planned one worker for this table, and the searches deserve more.
+CREATE TABLE large AS SELECT i AS id, i % 100 AS kind, '[0,0,0,0,0,0,0,0]'::vector(8) AS v FROM generate_series(1, 200000) i;
+ANALYZE large;
+SELECT is(result_of('SELECT count(*) FROM (SELECT id FROM note ORDER BY id LIMIT 900) x JOIN large a USING (id),
+	LATERAL (SELECT id FROM note ORDER BY v <-> a.v LIMIT 2) b WHERE a.kind = 7 AND a.id > 5'), E'(18)\n',
+	'a plan can still use the outer table''s own Gather');
+
 ALTER TABLE ask SET (parallel_workers = 2);
 CREATE POLICY mine ON note USING (kind = 3);
 ALTER TABLE note ENABLE ROW LEVEL SECURITY;
