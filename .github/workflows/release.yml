@@ -81,8 +81,9 @@ jobs:
           python3 -m venv "$RUNNER_TEMP/wheel"
           "$RUNNER_TEMP/wheel/bin/pip" install --no-index build/dist/*.whl
           "$RUNNER_TEMP/wheel/bin/python" test/e2e/wheel/first_answer.py "$RUNNER_TEMP/storage"
-          tar -C "$RUNNER_TEMP" -xf build/dist/*.tar.gz
-          "$RUNNER_TEMP"/vecext-*/bin/vecextd --version
+          mkdir "$RUNNER_TEMP/bundle"
+          tar -C "$RUNNER_TEMP/bundle" --strip-components 1 -xf build/dist/*.tar.gz
+          "$RUNNER_TEMP/bundle/bin/vecextd" --version
       - uses: actions/upload-artifact@v4
         with:
           name: bundle-${{ matrix.arch }}

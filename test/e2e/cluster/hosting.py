@@ -153,8 +153,21 @@ def test_unreadable_configuration_stops_the_start(peer):
 
 
 @pytest.mark.usefixtures("peer")  # it needs root too
-def test_an_odd_path_below_a_closed_folder_works(cluster):
+def test_a_peer_names_a_closed_folder_and_an_odd_path_works(cluster):
     peer = cluster.peer()
+    closed = peer.directory / "closed one"
+    closed.mkdir(mode=0o700)
+    peer.settings["storage.storage_path"] = closed / "a,b 'c' d=e:f#%20"
+    cure = f"chmod a+x '{closed}'"
+    assert cure in (text := refusal(peer)), text
+    subprocess.run(["sh", "-c", cure], check=True)
+    peer.start().put("/collections/c", {"vectors": {"size": 2, "distance": "Dot"}})
+    assert 'listening on Unix socket "/tmp/vecext-' in peer.stop().log()
+
+
+@pytest.mark.usefixtures("peer")  # it needs root too
+def test_a_single_node_works_below_a_closed_folder(cluster):
+    peer = cluster.single()
     closed = peer.directory / "closed one"
     closed.mkdir(mode=0o700)
     peer.settings["storage.storage_path"] = closed / "a,b 'c' d=e:f#%20"
