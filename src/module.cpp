@@ -40,6 +40,7 @@ extern "C" {
 #include "pg/settings.h"
 #include "pg/storage/hot_updates.h"
 #include "search/plan/late_rows.h"
+#include "search/plan/list_lookups.h"
 #include "search/plan/named_queries.h"
 #include "search/plan/unread_distance.h"
 #include "search/plan/vector_path.h"
@@ -67,6 +68,7 @@ PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamLis
 {
 	const planner_hook_type plan = earlier_hooks.planner ? earlier_hooks.planner : standard_planner;
 	search::expose_named_queries(query);
+	search::allow_list_lookups(query);
 	PlannedStmt *statement = plan(query, text, options, parameters);
 	search::drop_unread_distances(statement);
 	return statement;

@@ -90,16 +90,66 @@ SELECT matches(plan_of(nearest(), 2), 'actual rows=51[23](\.00)? loops=1\)', 'on
 SELECT is_right(nearest('id % 100 < 1'), 2, 'on access[^\n]* loops=2\)', 'the rest follows after many lookups');
 SELECT is_right(nearest() || ' FOR UPDATE', 200, 'exact over bitmap', 'FOR UPDATE');
 
+-- A simple IN is looked up too. Other subqueries must stay whole.
+CREATE VIEW all_notes WITH (security_invoker) AS SELECT * FROM note;
+GRANT SELECT ON all_notes TO pg_monitor;
+CREATE FUNCTION keeps_rows_of_in(keys text, pattern text) RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE
+	expected text := (SELECT lines_of(format('SELECT id FROM all_rows WHERE doc = ANY (ARRAY(%s)) ORDER BY v <-> q() LIMIT 10', keys), 2));
+BEGIN
+	EXECUTE format('ALTER POLICY mine ON note USING (doc IN (%s))', keys);
+	RETURN NEXT is(lines_of(nearest(), 2), expected, keys || ': rows');
+	RETURN NEXT matches(plan_of(replace(nearest(), 'note', 'all_notes'), 2), pattern, keys || ': plan');
+END $$;
+CREATE TABLE all_rows AS SELECT id, doc, v FROM note;
+GRANT SELECT ON all_rows TO pg_monitor;
+SELECT keeps_rows_of_in(keys, 'Index Cond: [^\n]*doc = note.doc') FROM unnest(ARRAY[
+	'SELECT doc FROM access WHERE reader = (SELECT me())',
+	'SELECT DISTINCT doc FROM access WHERE reader = me() ORDER BY doc',
+	'SELECT a.doc FROM access a JOIN (VALUES (2), (3)) team (reader) USING (reader)']) keys;
+SELECT keeps_rows_of_in(keys, '^(?!.*= note.doc).*Vector Search') FROM unnest(ARRAY[
+	'SELECT doc FROM access WHERE reader = me() ORDER BY doc LIMIT 900',
+	'SELECT doc FROM access WHERE reader = me() ORDER BY doc OFFSET 600',
+	'SELECT DISTINCT ON (doc / 4) doc FROM access WHERE reader = me() ORDER BY doc / 4, doc',
+	'SELECT doc FROM access WHERE reader = me() GROUP BY doc HAVING doc % 4 = 0',
+	'SELECT doc FROM access WHERE reader = me() EXCEPT SELECT generate_series(0, 3000, 4)',
+	'SELECT doc + 1 FROM access WHERE reader = me()']) keys;
 ALTER POLICY mine ON note USING (:listed);
+SELECT doesnt_match(plan_of(statement, 2), '= note.doc', 'IN stays as it is in ' || statement)
+FROM unnest(ARRAY['SELECT id FROM note ORDER BY id LIMIT 10', 'SELECT id FROM note ORDER BY v <-> q()']) statement;
+ALTER POLICY mine ON note USING (NOT :listed);
+SELECT is(lines_of(nearest(), 2), '', 'NOT IN does not become NOT EXISTS');
+
+-- Branches that read no column.
+CREATE FUNCTION is_bypassed(policy text) RETURNS SETOF text LANGUAGE plpgsql AS $$ BEGIN
+	EXECUTE format('ALTER POLICY mine ON note USING (%s)', policy);
+	RETURN QUERY SELECT is_right(nearest(), 7, 'exact over bitmap.*by_owner \(actual', policy || ', false');
+	RETURN QUERY SELECT is_right(nearest(), 0, 'Strategy: graph', policy || ', true');
+END $$;
+SELECT is_bypassed(policy) FROM unnest(ARRAY[
+	'owner = me() OR me() = 0',
+	'(SELECT me() = 0) OR owner = me() OR owner = me() + 1',
+	'owner = me() OR (current_user <> ''nobody'' AND me() = 0)',
+	'owner = me() OR nullif(me(), 7) = 0',
+	'owner = me() OR me() + 200 IN (SELECT reader FROM access)']) policy;
+ALTER POLICY mine ON note USING (doc = me() OR me() = 0);
+SELECT is_right(nearest('me() > 0 OR owner = 1'), 7, 'by_doc \(actual', 'one bypass leaves the bitmap of another condition');
+SELECT is_right(nearest('me() > 0 OR owner = 1'), 0, 'by_owner \(actual', 'also the other way round');
+
+ALTER POLICY mine ON note USING (:listed);
+SELECT is_right(nearest('me() > 0 OR owner = 1'), 200, 'by_doc \(actual', 'a bypass leaves the bitmap of a list');
 SELECT is_right(nearest('owner < 400'), 200, 'by_doc \(actual', 'a short list gives the smaller bitmap');
 SELECT is_right(nearest('owner < 30'), 2, 'by_doc \(never', 'a long list gives the larger bitmap');
 PREPARE search AS SELECT id FROM note ORDER BY v <-> q() LIMIT 10;
 SELECT is(lines_of('EXECUTE search', reader), exact_lines_of(nearest(), reader), 'one plan serves reader ' || reader)
 FROM unnest('{200, 2, 7, 300}'::int[]) reader;
 
+ALTER POLICY mine ON note USING (doc IN (SELECT doc + 0 FROM access WHERE reader = me()));
 SELECT set_config(name, 'on', false) AS parallel FROM pg_settings WHERE name IN ('force_parallel_mode', 'debug_parallel_query') \gset
 SELECT matches(plan_of(nearest(), 200), 'Gather.*Vector Search.*by_doc \(actual rows=29', 'a parallel worker fetches the list');
 SELECT set_config(name, 'off', false) AS parallel FROM pg_settings WHERE name IN ('force_parallel_mode', 'debug_parallel_query') \gset
+
+ALTER POLICY mine ON note USING (:listed);
 
 -- Security.
 CREATE FUNCTION leak(doc int) RETURNS int IMMUTABLE COST 0.001 LANGUAGE plpgsql AS $$ BEGIN
@@ -144,6 +194,8 @@ FROM unnest(ARRAY[
 	'owner < 60 AND (r = 0 OR doc IN (SELECT doc FROM access WHERE reader = r))',
 	'owner = 1 OR (r <> 200 AND doc IN (SELECT doc FROM access WHERE reader = 300))',
 	'owner = 1 OR EXISTS (SELECT FROM access a WHERE reader = r AND a.doc = note.doc)']) condition;
+SELECT is_right(format('SELECT id FROM unnest(ARRAY[5, NULL, 6, NULL, NULL, 5]) r, LATERAL (%s) s',
+	nearest('r IS NULL OR owner = r')), 0, 'by_owner \(actual', 'rescans of an optional filter');
 SELECT is_right(nearest('doc = ANY (ARRAY(SELECT generate_series(0, 400000, 2)))'), 0, 'Strategy: graph', 'a huge list');
 SELECT is_right(nearest('doc = ANY (ARRAY(SELECT i % 9 FROM generate_series(1, 100000) i))'), 0,
 	'Strategy: exact over bitmap"', 'duplicates count once');
@@ -172,7 +224,7 @@ SELECT is_right(format('SELECT id FROM unnest(ARRAY[9, 9000, 30]) r, LATERAL (%s
 	in_parts('doc = ANY (ARRAY(SELECT generate_series(0, r)))')), 0, 'doc_idx \(actual', 'a bitmap serves again after a long list');
 ALTER TABLE part ENABLE ROW LEVEL SECURITY;
 CREATE POLICY mine ON part USING (doc IN (SELECT doc FROM access WHERE reader = (SELECT me())));
-SELECT is_right(in_parts('leak(doc) > 0'), reader, 'on access[^\n]* loops=1\)', 'partitions share the list of reader ' || reader)
+SELECT is_right(in_parts('leak(doc) > 0'), reader, 'access_1 [^\n]* loops=[12]\)', 'partitions share the list of reader ' || reader)
 FROM unnest('{2, 200}'::int[]) reader;
 SELECT is_right(format('SELECT id FROM generate_series(1, 3) r, LATERAL (%s) s', in_parts('id % 4 <> r')), 200,
 	'on access[^\n]* loops=1\)', 'rescans keep a shared list');

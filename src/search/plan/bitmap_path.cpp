@@ -152,6 +152,33 @@ BitmapHeapPath *bitmap_path_with(PlannerInfo *root, RelOptInfo *rel, List *usabl
 	return found;
 }
 
+/* One has the conditions that always hold. Each condition with a bypass is added to those in a bitmap of its own,
+ * because any of them may be bypassed when the plan runs. */
+void add_list_bitmaps(PlannerInfo *root, RelOptInfo *rel, List *usable, FilterPaths *paths)
+{
+	constexpr int kMostBitmaps = 6;
+	const auto add_if_smaller = [&](const List *added, RestrictInfo *bypassable, BitmapHeapPath *rival) {
+		BitmapHeapPath *found = bitmap_path_with(root, rel, usable, added);
+		if (found == nullptr || (rival != nullptr && bitmap_rows(rel, found) >= bitmap_rows(rel, rival)))
+			return rival;
+		paths->list_bitmaps = lappend(paths->list_bitmaps, found);
+		paths->bypassable = lappend(paths->bypassable, bypassable);
+		return found;
+	};
+	List *certain = NIL;
+	ListCell *cell;
+	foreach (cell, paths->lists)
+		if (const auto &condition = *static_cast<const ListCondition *>(lfirst(cell)); !has_bypass(condition))
+			certain = list_concat(certain, index_conditions(root, rel, condition));
+	BitmapHeapPath *const rival = certain != NIL ? add_if_smaller(certain, nullptr, paths->bitmap) : paths->bitmap;
+	foreach (cell, paths->lists) {
+		const auto &condition = *static_cast<const ListCondition *>(lfirst(cell));
+		const List *own = has_bypass(condition) ? index_conditions(root, rel, condition) : NIL;
+		if (own != NIL && list_length(paths->list_bitmaps) < kMostBitmaps)
+			add_if_smaller(list_concat_copy(certain, own), condition.given, rival);
+	}
+}
+
 } /* namespace */
 
 const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, RestrictInfo *join_keys)
@@ -166,10 +193,7 @@ const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const Restri
 		return paths;
 	List *const usable = bitmap_indexes(root, rel, served);
 	paths->bitmap = own_bitmap_path(root, rel, usable);
-	const List *added = index_conditions(root, rel, paths->lists);
-	BitmapHeapPath *other = added != NIL ? bitmap_path_with(root, rel, usable, added) : nullptr;
-	if (other != nullptr && (paths->bitmap == nullptr || bitmap_rows(rel, other) < bitmap_rows(rel, paths->bitmap)))
-		paths->list_bitmap = other;
+	add_list_bitmaps(root, rel, usable, paths);
 	return paths;
 }
 

@@ -14,13 +14,13 @@
 
 namespace vecext::search {
 
-/* Which bitmap is cheaper depends on the lengths of the lists, so the node chooses at run time. Either is null if it is
- * of no use. */
+/* Which bitmap is cheapest depends on the lengths of the lists and on the bypasses, so the node chooses at run time. */
 struct FilterPaths {
-	List *implied;               /* RestrictInfos that only the search tests */
-	List *lists;                 /* see list_conditions() */
-	BitmapHeapPath *bitmap;      /* PostgreSQL's own for the relation's quals */
-	BitmapHeapPath *list_bitmap; /* one that also has index_conditions() */
+	List *implied;          /* RestrictInfos that only the search tests */
+	List *lists;            /* see list_conditions() */
+	BitmapHeapPath *bitmap; /* PostgreSQL's own for the relation's quals; null if it is of no use */
+	List *list_bitmaps;     /* BitmapHeapPaths that also have index_conditions() */
+	List *bypassable;       /* for each of those, null or the RestrictInfo whose fixed branches it takes to be false */
 };
 
 /* The bitmaps leave out the indexes for `served`, which is null or a condition @@ or && that the search answers itself.

@@ -77,6 +77,22 @@ bool has_list_term(void *condition)
 	return is_list_term(static_cast<Node *>(condition));
 }
 
+List *branches_with_columns(const Expr *disjunction)
+{
+	List *kept = NIL;
+	ListCell *cell;
+	foreach (cell, branches_of(disjunction))
+		if (contain_var_clause(static_cast<Node *>(lfirst(cell))))
+			kept = lappend(kept, lfirst(cell));
+	return kept;
+}
+
+bool has_fixed_branch(const Expr *clause)
+{
+	const int with_columns = is_orclause(clause) ? list_length(branches_with_columns(clause)) : 0;
+	return with_columns > 0 && with_columns < list_length(branches_of(clause));
+}
+
 /* ---- the rewritten condition ---- */
 
 /* PostgreSQL drops the plan of an alternative that no AlternativeSubPlan has chosen. Another partition's scan may
@@ -216,15 +232,11 @@ bool repays_its_lists(PlannerInfo *root, const RelOptInfo *rel, const RestrictIn
 
 /* ---- for indexes ---- */
 
-Expr *without_fixed_terms(Expr *clause)
+Expr *without_fixed_branches(Expr *clause)
 {
-	if (!is_orclause(clause))
+	if (!has_fixed_branch(clause))
 		return clause;
-	List *kept = NIL;
-	ListCell *cell;
-	foreach (cell, branches_of(clause))
-		if (branches_of(lfirst(cell)) != NIL || contain_var_clause(static_cast<Node *>(lfirst(cell))))
-			kept = lappend(kept, lfirst(cell));
+	List *kept = branches_with_columns(clause);
 	return list_length(kept) == 1 ? static_cast<Expr *>(linitial(kept)) : make_orclause(kept);
 }
 
@@ -250,8 +262,9 @@ List *list_conditions(PlannerInfo *root, const RelOptInfo *rel)
 	ListCell *cell;
 	foreach (cell, rel->baserestrictinfo) {
 		RestrictInfo *given = lfirst_node(RestrictInfo, cell);
-		if (!has_list_term(given->clause) || list_member_ptr(volatile_conditions(root, rel->baserestrictinfo), given) ||
-			!repays_its_lists(root, rel, given))
+		const bool counts =
+			has_list_term(given->clause) ? repays_its_lists(root, rel, given) : has_fixed_branch(given->clause);
+		if (!counts || list_member_ptr(volatile_conditions(root, rel->baserestrictinfo), given))
 			continue;
 		List *terms = NIL;
 		Expr *clause =
@@ -291,18 +304,20 @@ List *without_lists(const List *conditions, const List *given)
 	return others;
 }
 
-List *index_conditions(PlannerInfo *root, const RelOptInfo *rel, const List *conditions)
+bool has_bypass(const ListCondition &condition)
 {
+	return has_fixed_branch(condition.clause);
+}
+
+List *index_conditions(PlannerInfo *root, const RelOptInfo *rel, const ListCondition &condition)
+{
+	Expr *clause = without_fixed_branches(condition.clause);
+	if (equal(clause, condition.given->clause) || !may_come_first(rel, condition.given, clause))
+		return NIL;
 	List *added = NIL;
-	ListCell *cell, *part;
-	foreach (cell, conditions) {
-		const auto *condition = static_cast<const ListCondition *>(lfirst(cell));
-		Expr *clause = without_fixed_terms(condition->clause);
-		if (equal(clause, condition->given->clause) || !may_come_first(rel, condition->given, clause))
-			continue;
-		foreach (part, make_ands_implicit(clause))
-			added = lappend(added, make_simple_restrictinfo(root, static_cast<Expr *>(lfirst(part))));
-	}
+	ListCell *part;
+	foreach (part, make_ands_implicit(clause))
+		added = lappend(added, make_simple_restrictinfo(root, static_cast<Expr *>(lfirst(part))));
 	return added;
 }
 

@@ -4,6 +4,9 @@
  * PostgreSQL makes no join of IN or EXISTS in a policy or below OR. It hashes the subquery, gives it to no index, and
  * expects half of the rows to pass. In `= ANY (array)` it expects ten keys, and compares each row with all of them.
  * For Vector Search, all of these become `= ANY (list)`. Other plans keep the conditions as they are.
+ *
+ * No index answers an OR with a *fixed* branch, which reads no column, as in `is_admin() OR owner = me()`. Vector Search
+ * tests that branch first, and can use a bitmap of the others if it is false. So such an OR counts here too.
  */
 #pragma once
 
@@ -29,7 +32,10 @@ const ListCondition *find_list_condition(const List *conditions, const RestrictI
 /* The RestrictInfos of `given` that have no list. */
 List *without_lists(const List *conditions, const List *given);
 
+/* Whether it is an OR with a fixed branch. */
+bool has_bypass(const ListCondition &condition);
+
 /* Further RestrictInfos that an index may answer before all policies. They hold unless ListFilter::is_bypassed(). */
-List *index_conditions(PlannerInfo *root, const RelOptInfo *rel, const List *conditions);
+List *index_conditions(PlannerInfo *root, const RelOptInfo *rel, const ListCondition &condition);
 
 } /* namespace vecext::search */

@@ -4,7 +4,10 @@
 #include "search/plan/search_goal.h"
 
 extern "C" {
+#include "access/htup_details.h"
+#include "catalog/pg_class.h"
 #include "utils/datum.h"
+#include "utils/syscache.h"
 }
 
 #include "search/plan/rows_wanted.h"
@@ -72,6 +75,22 @@ bool has_own_limit(const PlannerInfo *root, const SearchGoal &goal)
 bool is_hnsw(const IndexOptInfo *index)
 {
 	return reinterpret_cast<void *>(index->amcostestimate) == reinterpret_cast<void *>(hnsw::hnsw_cost_estimate);
+}
+
+bool is_hnsw_method(Oid access_method)
+{
+	const IndexAmRoutine *routine = GetIndexAmRoutineByAmId(access_method, true);
+	return routine != nullptr && routine->ambuild == hnsw::hnsw_build;
+}
+
+bool is_hnsw_index(Oid index)
+{
+	HeapTuple tuple = SearchSysCache1(RELOID, ObjectIdGetDatum(index));
+	if (!HeapTupleIsValid(tuple))
+		return false;
+	const Oid access_method = reinterpret_cast<Form_pg_class>(GETSTRUCT(tuple))->relam;
+	ReleaseSysCache(tuple);
+	return is_hnsw_method(access_method);
 }
 
 bool is_exact_inverted(const IndexOptInfo *index)

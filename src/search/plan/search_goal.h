@@ -28,6 +28,9 @@ struct SearchGoal {
 };
 
 bool is_hnsw(const IndexOptInfo *index);
+bool is_hnsw_method(Oid access_method);
+/* False for an index that does not exist, like those that some extensions only imagine. */
+bool is_hnsw_index(Oid index);
 /* The two kinds of inverted indexes. */
 bool is_exact_inverted(const IndexOptInfo *index);
 bool is_max_sim(const IndexOptInfo *index);

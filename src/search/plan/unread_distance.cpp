@@ -12,30 +12,15 @@
 #include "search/run/vector_scan.h"
 
 extern "C" {
-#include "access/htup_details.h"
-#include "catalog/pg_class.h"
 #include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
-#include "utils/syscache.h"
 }
 
-#include "hnsw/access_method.h"
+#include "search/plan/search_goal.h"
 
 namespace vecext::search {
 
 namespace {
-
-/* False for one that does not exist, as those that extensions only imagine. */
-bool is_hnsw_index(Oid index)
-{
-	HeapTuple tuple = SearchSysCache1(RELOID, ObjectIdGetDatum(index));
-	if (!HeapTupleIsValid(tuple))
-		return false;
-	const Oid access_method = reinterpret_cast<Form_pg_class>(GETSTRUCT(tuple))->relam;
-	ReleaseSysCache(tuple);
-	const IndexAmRoutine *routine = GetIndexAmRoutineByAmId(access_method, true);
-	return routine != nullptr && routine->ambuild == hnsw::hnsw_build;
-}
 
 /* The distance that a scan of ours gives its rows in the order of; null of others. */
 Expr *order_of(const Plan *plan)

@@ -227,6 +227,21 @@ List *tests_of(const SearchGoal &goal, const List *clauses, const List *volatile
 	return tests;
 }
 
+/* VectorScanPlan::bypassable. */
+List *bypassable_quals(const FilterPaths &paths, const List *quals)
+{
+	List *positions = paths.bitmap != nullptr ? list_make1_int(kNoQual) : NIL;
+	ListCell *cell, *qual;
+	foreach (cell, paths.bypassable) {
+		const ListCondition *condition = find_list_condition(paths.lists, static_cast<RestrictInfo *>(lfirst(cell)));
+		positions = lappend_int(positions, kNoQual);
+		foreach (qual, quals)
+			if (condition != nullptr && lfirst(qual) == condition->clause)
+				llast_int(positions) = foreach_current_index(qual);
+	}
+	return positions;
+}
+
 /* As vector_scan.h lists them, but for the terms. */
 List *expressions_of(PlannerInfo *root, const SearchGoal &goal)
 {
@@ -263,6 +278,7 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 		.matches_without_lists = filter.lists != NIL ? matches_of(root, goal, without_lists(filter.lists, tested)) : 0,
 		.spec = spec_of(root, rel, goal),
 		.tests = tests_of(goal, clauses, volatiles, custom_plans),
+		.bypassable = bypassable_quals(filter, quals.quals),
 	});
 	ListCell *cell;
 	foreach (cell, custom_plans) /* only what makes the bitmap */
@@ -289,9 +305,7 @@ CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, const Fi
 	custom->path.pathkeys = goal.ordered ? list_make1(linitial(root->query_pathkeys)) : NIL;
 	custom->flags = CUSTOMPATH_SUPPORT_PROJECTION;
 	custom->methods = &path_methods;
-	for (BitmapHeapPath *bitmap : {filter.bitmap, filter.list_bitmap})
-		if (bitmap != nullptr)
-			custom->custom_paths = lappend(custom->custom_paths, bitmap);
+	custom->custom_paths = list_concat(filter.bitmap != nullptr ? list_make1(filter.bitmap) : NIL, filter.list_bitmaps);
 	custom->custom_private =
 		list_make3(const_cast<SearchGoal *>(&goal), expressions, const_cast<FilterPaths *>(&filter));
 	return custom;

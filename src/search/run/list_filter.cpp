@@ -20,6 +20,7 @@ struct FilterNode {
 	Expr *condition;
 	List *branches; /* of FilterNodes; empty for a term */
 	bool is_or;
+	bool is_fixed; /* all its terms are */
 	TermPlan term;
 	ExprState *test;           /* of a term without a list */
 	std::optional<bool> fixed; /* the result of a fixed term, until a rescan */
@@ -99,7 +100,7 @@ bool is_guarded(const FilterNode &node, ExprContext *context)
 		return true;
 	for (const ListCell *cell = list_head(node.parent->branches); lfirst(cell) != &node; cell++)
 		if (FilterNode &earlier = filter_node_at(cell);
-			earlier.term.kind == TermPlan::Kind::kFixed && passes_term(earlier, context) == node.parent->is_or)
+			earlier.is_fixed && passes_node(earlier, context) == node.parent->is_or)
 			return true;
 	return false;
 }
@@ -166,11 +167,15 @@ FilterNode *ListFilter::compile(Expr *condition, const List *terms, int *next)
 	ListCell *cell;
 	foreach (cell, branches_of(condition))
 		node->branches = lappend(node->branches, compile(static_cast<Expr *>(lfirst(cell)), terms, next));
-	foreach (cell, node->branches)
+	node->is_fixed = true;
+	foreach (cell, node->branches) {
 		filter_node_at(cell).parent = node;
+		node->is_fixed &= filter_node_at(cell).is_fixed;
+	}
 	if (node->branches != NIL)
 		return node;
 	node->term = decode_term(list_nth_node(List, terms, (*next)++));
+	node->is_fixed = node->term.kind == TermPlan::Kind::kFixed;
 	if (node->term.kind == TermPlan::Kind::kList) {
 		const auto *any = castNode(ScalarArrayOpExpr, condition);
 		if (FilterNode *earlier = term_with(static_cast<Expr *>(lsecond(any->args))))
@@ -297,14 +302,12 @@ void ListFilter::correct_size(Node *condition, double rows, BitmapSize *size) co
 	size->keys += node->keys->length() / rows;
 }
 
-bool ListFilter::is_bypassed() const
+bool ListFilter::is_bypassed(int qual) const
 {
-	ListCell *qual, *branch;
-	foreach (qual, quals_)
-		foreach (branch, filter_node_at(qual).branches)
-			if (FilterNode &node = filter_node_at(branch);
-				node.term.kind == TermPlan::Kind::kFixed && passes_term(node, scan_->ps_ExprContext))
-				return true;
+	ListCell *branch;
+	foreach (branch, node_for(quals_, list_nth(scan_->plan->qual, qual))->branches)
+		if (FilterNode &node = filter_node_at(branch); node.is_fixed && passes_node(node, scan_->ps_ExprContext))
+			return true;
 	return false;
 }
 

@@ -1,5 +1,5 @@
 /*
- * list_filter.h: the quals of a Vector Search that have lists of keys (key_list.h).
+ * list_filter.h: the quals of a Vector Search that have lists of keys (key_list.h), or branches without columns.
  *
  * Such a qual is a tree of AND and OR, whose leaves are called terms. There is no NOT above a term, so NULL can count
  * as false. Terms and quals are tested in the plan's order, which keeps the security levels.
@@ -58,8 +58,9 @@ public:
 	double share() const;
 	/* `rows` are those of the table. */
 	BitmapSize size_of(PlanState *bitmap, double rows) const;
-	/* Whether a qual is an OR with a fixed term that is true. A bitmap of its other terms then lacks rows. */
-	bool is_bypassed() const;
+	/* Whether the OR at this position of the plan's quals has a true branch that reads no column. A bitmap of its
+	 * other branches then lacks rows. */
+	bool is_bypassed(int qual) const;
 
 private:
 	FilterNode *compile(Expr *condition, const List *terms, int *next);

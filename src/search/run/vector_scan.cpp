@@ -51,8 +51,7 @@ struct VectorScanState {
 	bool query_ready;
 	FilteredSearch search;
 	ListFilter lists;
-	PlanState *own_bitmap, *list_bitmap; /* the custom_plans; each may be null */
-	PlanBitmap spare_bitmaps[2];         /* of these two and an empty one, those that the search does not use */
+	std::span<PlanBitmap> spare_bitmaps; /* of the custom_plans and an empty one, those that the search does not use */
 	VolatileQuals volatiles;
 	uint64 rejected_reported; /* of stats.rows_rejected, to the instrumentation */
 	MergedScan merged;
@@ -180,15 +179,18 @@ void begin_bitmaps(VectorScanState *state, EState *estate, int eflags)
 {
 	const int flags = eflags & ~(EXEC_FLAG_BACKWARD | EXEC_FLAG_MARK); /* a bitmap cannot be read backwards */
 	ListCell *cell;
-	foreach (cell, plan_of(&state->css)->custom_plans) {
-		PlanState *source = ExecInitNode(static_cast<Plan *>(lfirst(cell)), estate, flags);
-		const bool is_own = state->css.custom_ps == NIL && state->plan.estimates.members >= 0;
-		(is_own ? state->own_bitmap : state->list_bitmap) = source;
-		state->css.custom_ps = lappend(state->css.custom_ps, source);
-	}
-	state->search.bitmap = bitmap_of(state, state->own_bitmap);
-	state->spare_bitmaps[0] = bitmap_of(state, state->list_bitmap);
-	state->spare_bitmaps[1] = bitmap_of(state, nullptr);
+	foreach (cell, plan_of(&state->css)->custom_plans)
+		state->css.custom_ps =
+			lappend(state->css.custom_ps, ExecInitNode(static_cast<Plan *>(lfirst(cell)), estate, flags));
+	const size_t count = list_length(state->css.custom_ps);
+	state->search.bitmap = bitmap_of(state, nullptr);
+	if (count == 0)
+		return;
+	state->spare_bitmaps = {static_cast<PlanBitmap *>(palloc(count * sizeof(PlanBitmap))), count};
+	foreach (cell, state->css.custom_ps)
+		state->spare_bitmaps[foreach_current_index(cell)] = bitmap_of(state, static_cast<PlanState *>(lfirst(cell)));
+	if (state->plan.estimates.members >= 0)
+		std::swap(state->search.bitmap, state->spare_bitmaps[0]);
 }
 
 void begin_scan(CustomScanState *node, EState *estate, int eflags)
@@ -264,7 +266,7 @@ void take_range(VectorScanState *state)
 		search->query.estimates.reach = search->query.estimates.nodes;
 }
 
-/* Estimates by the lengths of the lists, and takes the cheaper bitmap. A list can have more keys than a partition has
+/* Estimates by the lengths of the lists, and takes the cheapest bitmap. A list can have more keys than a partition has
  * rows. Looking them up would then cost more than testing all rows. */
 void take_lists(VectorScanState *state)
 {
@@ -275,8 +277,11 @@ void take_lists(VectorScanState *state)
 	const PlanState *chosen = nullptr;
 	estimates.members = -1;
 	double least_cost = HUGE_VAL;
-	for (PlanState *source : {state->own_bitmap, lists.is_bypassed() ? nullptr : state->list_bitmap}) {
-		if (source == nullptr)
+	ListCell *cell;
+	foreach (cell, state->css.custom_ps) {
+		auto *source = static_cast<PlanState *>(lfirst(cell));
+		if (const int qual = list_nth_int(state->plan.bypassable, foreach_current_index(cell));
+			qual != kNoQual && lists.is_bypassed(qual))
 			continue;
 		const BitmapSize size = lists.size_of(source, estimates.rows);
 		if (const double cost = size.entries + kEntriesPerMember * size.members; size.keys <= 1 && cost < least_cost) {
@@ -585,7 +590,7 @@ List *encode_plan(const VectorScanPlan &plan)
 	flags = list_concat(flags,
 						list_make5_int(plan.examples, plan.guarded, spec.all_rows, spec.may_miss, spec.sorted_above));
 	flags = list_concat(flags, list_make3_int(plan.inverted, spec.strict, plan.by_cosine));
-	return list_make4(list_make2_oid(plan.index, spec.function), numbers, flags, plan.tests);
+	return list_make5(list_make2_oid(plan.index, spec.function), numbers, flags, plan.tests, plan.bypassable);
 }
 
 VectorScanPlan decode_plan(const List *custom_private)
@@ -596,6 +601,7 @@ VectorScanPlan decode_plan(const List *custom_private)
 	VectorScanPlan plan;
 	plan.index = linitial_oid(objects);
 	plan.tests = static_cast<List *>(lfourth(custom_private));
+	plan.bypassable = static_cast<List *>(llast(custom_private));
 	plan.examples = list_nth_int(flags, 5) != 0;
 	plan.guarded = list_nth_int(flags, 6) != 0;
 	plan.inverted = list_nth_int(flags, 10) != 0;

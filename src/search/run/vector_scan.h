@@ -7,7 +7,7 @@
  *   plan.qual       the quals; the node evaluates them itself, before it knows
  *                   whether a row is among the nearest
  *   custom_plans    plans that make a bitmap of rows that may pass: PostgreSQL's own if the
- *                   estimates have members, and then perhaps one by lists of keys
+ *                   estimates have members, and then those by lists of keys and by ORs
  *   custom_exprs    the query; the distance (for EXPLAIN); the bound of the range, or
  *                   null; the query of the range if it may be another, or null; the
  *                   operand of &&, or null; the terms of the quals (list_filter.h);
@@ -35,6 +35,8 @@ constexpr int kTestOnTable = 1, kTestOnIndex = 2, kTestOnBitmap = 4, kTestOnce =
 /* The position of the terms in custom_exprs. */
 constexpr int kTermsExpression = 5;
 
+constexpr int kNoQual = -1;
+
 struct VectorScanPlan {
 	Oid index;
 	bool inverted;  /* else it is an hnsw index */
@@ -45,7 +47,8 @@ struct VectorScanPlan {
 	FilterEstimates estimates;
 	double matches_without_lists; /* if some quals have lists: the rows that pass the others */
 	SearchSpec spec;
-	List *tests; /* kTest bits for each of plan.qual */
+	List *tests;      /* kTest bits for each of plan.qual */
+	List *bypassable; /* for each of custom_plans: the position of a qual that must not be bypassed, or kNoQual */
 };
 
 /* To and from custom_private. */

@@ -40,6 +40,8 @@ KEY_LISTS = [
     "grp = 3 OR EXISTS (SELECT FROM groups g WHERE g.grp * 3 = id)",
     "(SELECT false) OR (grp < 20 AND id IN (SELECT generate_series(1, 3000, 2)))",
     "(SELECT true) OR id IN (SELECT grp FROM groups)",
+    "grp = 3 OR (SELECT false)",
+    "((SELECT true) OR grp = 3) AND (id < 40 OR (SELECT NULL::bool))",
     "grp = ANY (ARRAY(SELECT nullif(grp / 2, 1) FROM groups))",
     "tag = ANY (ARRAY(SELECT md5(grp::text)::varchar FROM groups))",
 ]

@@ -1,0 +1,188 @@
+/*
+ * list_lookups.cpp: see list_lookups.h.
+ */
+#include <algorithm>
+#include <span>
+
+#include "search/plan/list_lookups.h"
+
+extern "C" {
+#include "access/relation.h"
+#include "catalog/pg_amop.h"
+#include "catalog/pg_type_d.h"
+#include "nodes/makefuncs.h"
+#include "optimizer/optimizer.h"
+#include "parser/parsetree.h"
+#include "rewrite/rewriteManip.h"
+#include "utils/catcache.h"
+#include "utils/lsyscache.h"
+#include "utils/syscache.h"
+}
+
+#include "search/plan/query_level.h"
+#include "search/plan/search_goal.h"
+#include "search/run/key_list.h"
+#include "search/run/list_filter.h"
+
+namespace vecext::search {
+
+namespace {
+
+/* ---- which queries ---- */
+
+/* A query, and those that have it in FROM. */
+struct FromLevel {
+	Query *query;
+	const FromLevel *outer;
+};
+
+bool orders_a_graph(Oid op)
+{
+	CatCList *uses = SearchSysCacheList1(AMOPOPID, ObjectIdGetDatum(op));
+	const bool orders = std::ranges::any_of(std::span(uses->members, uses->n_members), [](const CatCTup *use) {
+		const auto *entry = reinterpret_cast<Form_pg_amop>(GETSTRUCT(&use->tuple));
+		return entry->amoppurpose == AMOP_ORDER && is_hnsw_method(entry->amopmethod);
+	});
+	ReleaseSysCacheList(uses);
+	return orders;
+}
+
+bool has_graph_distance(Node *node, void *context)
+{
+	if (node == nullptr)
+		return false;
+	if (IsA(node, OpExpr) && castNode(OpExpr, node)->opresulttype == FLOAT8OID &&
+		orders_a_graph(castNode(OpExpr, node)->opno))
+		return true;
+	return pg::walk_expression(node, has_graph_distance, context);
+}
+
+bool has_graph(const RangeTblEntry *source)
+{
+	if (source->rtekind != RTE_RELATION)
+		return false;
+	Relation table = relation_open(source->relid, NoLock);
+	const List *indexes = RelationGetIndexList(table);
+	relation_close(table, NoLock);
+	ListCell *cell;
+	foreach (cell, indexes)
+		if (is_hnsw_index(lfirst_oid(cell)))
+			return true;
+	return false;
+}
+
+/* Other queries keep IN, because a lookup rules out parallel workers. With a view, the table, the distance and LIMIT
+ * may each stand at another level. */
+bool may_be_searched(const Var *column, const FromLevel &own)
+{
+	bool is_limited = false, has_distance = false;
+	for (const FromLevel *level = &own; level != nullptr; level = level->outer) {
+		is_limited |= level->query->sortClause != NIL && has_limit(level->query);
+		has_distance |= has_graph_distance(reinterpret_cast<Node *>(level->query->targetList), nullptr);
+	}
+	return is_limited && has_distance && has_graph(rt_fetch(column->varno, own.query->rtable));
+}
+
+/* ---- IN as EXISTS ---- */
+
+bool is_own_column(void *expression)
+{
+	Expr *bare = without_relabeling(expression);
+	return IsA(bare, Var) && castNode(Var, bare)->varlevelsup == 0 && castNode(Var, bare)->varattno > 0;
+}
+
+/* Whether a further condition in its WHERE only removes the rows of the result that fail it. */
+bool is_plain_selection(Query *query)
+{
+	auto *node = reinterpret_cast<Node *>(query);
+	return query->commandType == CMD_SELECT && query->setOperations == nullptr && query->cteList == NIL &&
+		   !query->hasAggs && query->groupClause == NIL && query->groupingSets == NIL && query->havingQual == nullptr &&
+		   !query->hasWindowFuncs && !query->hasTargetSRFs && !query->hasDistinctOn && query->limitCount == nullptr &&
+		   query->limitOffset == nullptr && query->rowMarks == NIL && !contain_vars_of_level(node, 1) &&
+		   !contain_volatile_functions(node);
+}
+
+/* The operator may meet rows that the subquery's other conditions would reject, so it must be leakproof. */
+bool compares_two_columns(const OpExpr *test, const Query *keys)
+{
+	return list_length(test->args) == 2 && is_own_column(linitial(test->args)) &&
+		   IsA(without_relabeling(lsecond(test->args)), Param) &&
+		   is_own_column(linitial_node(TargetEntry, keys->targetList)->expr) &&
+		   op_hashjoinable(test->opno, exprType(static_cast<Node *>(linitial(test->args)))) && op_strict(test->opno) &&
+		   get_func_leakproof(get_opcode(test->opno));
+}
+
+Node *with_key(Node *node, void *key)
+{
+	return IsA(node, Param) ? static_cast<Node *>(copyObjectImpl(key)) : pg::change_expression(node, with_key, key);
+}
+
+bool repays_lookups(const SubLink *in, const FromLevel &level)
+{
+	if (in->subLinkType != ANY_SUBLINK || !IsA(in->testexpr, OpExpr))
+		return false;
+	const OpExpr *test = castNode(OpExpr, in->testexpr);
+	Query *keys = castNode(Query, in->subselect);
+	return compares_two_columns(test, keys) &&
+		   may_be_searched(castNode(Var, without_relabeling(linitial(test->args))), level) && is_plain_selection(keys);
+}
+
+void turn_into_exists(SubLink *in)
+{
+	Query *keys = castNode(Query, in->subselect);
+	Node *test = static_cast<Node *>(copyObjectImpl(in->testexpr));
+	IncrementVarSublevelsUp(test, 1, 0);
+	test = with_key(test, linitial_node(TargetEntry, keys->targetList)->expr);
+	keys->jointree->quals = make_and_qual(keys->jointree->quals, test);
+	in->subLinkType = EXISTS_SUBLINK;
+	in->testexpr = nullptr;
+	in->operName = NIL;
+}
+
+/* `stays_filter` is false where PostgreSQL makes a join of IN. */
+void allow_lookups_in(Node *condition, bool stays_filter, const FromLevel &level)
+{
+	check_stack_depth();
+	ListCell *cell;
+	foreach (cell, branches_of(condition))
+		allow_lookups_in(static_cast<Node *>(lfirst(cell)), stays_filter || is_orclause(condition), level);
+	if (stays_filter && IsA(condition, SubLink) && repays_lookups(castNode(SubLink, condition), level))
+		turn_into_exists(castNode(SubLink, condition));
+}
+
+bool find_searches(Node *node, void *context);
+
+void allow_lookups_at(const FromLevel &level)
+{
+	check_stack_depth();
+	Query *query = level.query;
+	ListCell *cell, *policy;
+	foreach (cell, query->rtable) {
+		const RangeTblEntry *source = lfirst_node(RangeTblEntry, cell);
+		if (source->rtekind == RTE_SUBQUERY)
+			allow_lookups_at({source->subquery, &level});
+		foreach (policy, source->securityQuals)
+			allow_lookups_in(static_cast<Node *>(lfirst(policy)), true, level);
+	}
+	if (query->hasSubLinks && query->jointree != nullptr && query->jointree->quals != nullptr)
+		allow_lookups_in(query->jointree->quals, false, level);
+	if (query->hasSubLinks || query->cteList != NIL)
+		pg::walk_query(query, find_searches, nullptr, QTW_IGNORE_RANGE_TABLE);
+}
+
+bool find_searches(Node *node, void *context)
+{
+	if (node == nullptr || !IsA(node, Query))
+		return node != nullptr && pg::walk_expression(node, find_searches, context);
+	allow_lookups_at({castNode(Query, node), nullptr});
+	return false;
+}
+
+} /* namespace */
+
+void allow_list_lookups(Query *query)
+{
+	allow_lookups_at({query, nullptr});
+}
+
+} /* namespace vecext::search */
