@@ -84,6 +84,7 @@ void on_relation_info(PlannerInfo *root, Oid table, bool is_parent, RelOptInfo *
 	versions::warn_of_changed_libraries(rel);
 	payload::hide_outdated_indexes(rel);
 	pages::note_planned_indexes(rel);
+	search::reserve_lookups(root, rel);
 	if (earlier_hooks.relation_info)
 		earlier_hooks.relation_info(root, table, is_parent, rel);
 }

@@ -105,11 +105,12 @@ CREATE TABLE all_rows AS SELECT id, doc, v FROM note;
 GRANT SELECT ON all_rows TO pg_monitor;
 SELECT keeps_rows_of_in(keys, 'Index Cond: [^\n]*doc = note.doc') FROM unnest(ARRAY[
 	'SELECT doc FROM access WHERE reader = (SELECT me())',
-	'SELECT DISTINCT doc FROM access WHERE reader = me() ORDER BY doc',
+	'SELECT doc FROM access WHERE reader = me() ORDER BY doc',
 	'SELECT a.doc FROM access a JOIN (VALUES (2), (3)) team (reader) USING (reader)']) keys;
 SELECT keeps_rows_of_in(keys, '^(?!.*= note.doc).*Vector Search') FROM unnest(ARRAY[
 	'SELECT doc FROM access WHERE reader = me() ORDER BY doc LIMIT 900',
 	'SELECT doc FROM access WHERE reader = me() ORDER BY doc OFFSET 600',
+	'SELECT DISTINCT doc FROM access WHERE reader = me()',
 	'SELECT DISTINCT ON (doc / 4) doc FROM access WHERE reader = me() ORDER BY doc / 4, doc',
 	'SELECT doc FROM access WHERE reader = me() GROUP BY doc HAVING doc % 4 = 0',
 	'SELECT doc FROM access WHERE reader = me() EXCEPT SELECT generate_series(0, 3000, 4)',
@@ -119,6 +120,18 @@ SELECT doesnt_match(plan_of(statement, 2), '= note.doc', 'IN stays as it is in '
 FROM unnest(ARRAY['SELECT id FROM note ORDER BY id LIMIT 10', 'SELECT id FROM note ORDER BY v <-> q()']) statement;
 ALTER POLICY mine ON note USING (NOT :listed);
 SELECT is(lines_of(nearest(), 2), '', 'NOT IN does not become NOT EXISTS');
+
+-- PostgreSQL would expect each lookup to end early, and scan the whole table for most rows.
+CREATE TABLE sale AS SELECT i % 10 AS doc FROM generate_series(1, 20000) i;
+ANALYZE sale;
+GRANT SELECT ON sale TO pg_monitor;
+\set sold 'doc IN (SELECT doc FROM sale)'
+\set one_scan '^(?!.*on sale[^\\n]* loops=(?!1\\))).*on sale'
+ALTER POLICY mine ON note USING (true);
+SELECT is_right(nearest(condition || ' AND (owner = 7 OR ' || :'sold' || ')'), 0, :'one_scan', 'one scan beside ' || condition)
+FROM unnest(ARRAY['id % 3 = 0', 'owner < 3']) condition;
+ALTER POLICY mine ON note USING (:sold);
+SELECT is_right(nearest('id % 3 = 0'), 0, :'one_scan', 'one scan for a policy');
 
 -- Branches that read no column.
 CREATE FUNCTION is_bypassed(policy text) RETURNS SETOF text LANGUAGE plpgsql AS $$ BEGIN
@@ -132,6 +145,10 @@ SELECT is_bypassed(policy) FROM unnest(ARRAY[
 	'owner = me() OR (current_user <> ''nobody'' AND me() = 0)',
 	'owner = me() OR nullif(me(), 7) = 0',
 	'owner = me() OR me() + 200 IN (SELECT reader FROM access)']) policy;
+ALTER POLICY mine ON note USING (me() = 0 OR (me() <> 7 AND doc = 600 / ((SELECT me()) - 7)) OR owner = me());
+SELECT is_right(nearest(), reader, 'by_doc \(actual', 'a branch guards its key for reader ' || reader) FROM unnest('{7, 8}'::int[]) reader;
+ALTER POLICY mine ON note USING (me() = 0 OR (me() <> 7 AND doc = me() + 30) OR id % 2 = 0);
+SELECT is_right(nearest('owner < me() + 30'), 7, 'Vector Search.*by_owner \(actual', 'another condition still gets a guarded key');
 ALTER POLICY mine ON note USING (doc = me() OR me() = 0);
 SELECT is_right(nearest('me() > 0 OR owner = 1'), 7, 'by_doc \(actual', 'one bypass leaves the bitmap of another condition');
 SELECT is_right(nearest('me() > 0 OR owner = 1'), 0, 'by_owner \(actual', 'also the other way round');
@@ -196,6 +213,9 @@ FROM unnest(ARRAY[
 	'owner = 1 OR EXISTS (SELECT FROM access a WHERE reader = r AND a.doc = note.doc)']) condition;
 SELECT is_right(format('SELECT id FROM unnest(ARRAY[5, NULL, 6, NULL, NULL, 5]) r, LATERAL (%s) s',
 	nearest('r IS NULL OR owner = r')), 0, 'by_owner \(actual', 'rescans of an optional filter');
+SELECT is_right(format('SELECT id FROM unnest(ARRAY[1, 2, 1, 0, 2]) r, LATERAL (%s) s',
+	nearest('r = 0 OR (r <> 1 AND owner = 5) OR (r <> 1 AND doc = 8 / (r - 1)) OR (r = 1 AND owner = me())')),
+	9, 'by_owner \(actual', 'rescans with guarded keys');
 SELECT is_right(nearest('doc = ANY (ARRAY(SELECT generate_series(0, 400000, 2)))'), 0, 'Strategy: graph', 'a huge list');
 SELECT is_right(nearest('doc = ANY (ARRAY(SELECT i % 9 FROM generate_series(1, 100000) i))'), 0,
 	'Strategy: exact over bitmap"', 'duplicates count once');

@@ -16,6 +16,7 @@ extern "C" {
 }
 
 #include "candidates/source.h"
+#include "search/plan/list_lookups.h"
 #include "search/plan/volatile_conditions.h"
 #include "search/run/key_list.h"
 #include "search/run/list_filter.h"
@@ -198,8 +199,12 @@ bool has_costly_list(const PlannerInfo *root, Node *condition, double rows)
 	if (list == nullptr)
 		return false;
 	Cost of_row = kTuplesPerRow * cpu_tuple_cost;
-	if (cheap_lookup(root, condition) != nullptr)
-		of_row += linitial_node(SubPlan, castNode(AlternativeSubPlan, condition)->subplans)->per_call_cost;
+	if (cheap_lookup(root, condition) != nullptr) {
+		const SubPlan *lookup = linitial_node(SubPlan, castNode(AlternativeSubPlan, condition)->subplans);
+		if (is_lookup_for_in(root, lookup))
+			return false; /* an ordinary filter would fetch the whole list */
+		of_row += lookup->per_call_cost;
+	}
 	return planner_subplan_get_plan(root, list)->total_cost > rows * of_row + kTuplesOfCheapList * cpu_tuple_cost;
 }
 
@@ -217,15 +222,21 @@ double rows_for_one_list(const PlannerInfo *root, const RelOptInfo *rel)
 	return rows;
 }
 
-/* Not if the other conditions keep few rows, or imply it, as `owner = me` implies `owner = me OR key IN (...)`. */
+/* Not if the other conditions keep few rows, or imply it, as `owner = me` implies `owner = me OR key IN (...)`.
+ * A policy is tested before all conditions that are not leakproof, so those spare it no row. */
 bool repays_its_lists(PlannerInfo *root, const RelOptInfo *rel, const RestrictInfo *given)
 {
-	List *others = NIL;
+	List *others = NIL, *earlier = NIL;
 	ListCell *cell;
-	foreach (cell, rel->baserestrictinfo)
-		if (!has_list_term(lfirst_node(RestrictInfo, cell)->clause))
-			others = lappend(others, lfirst(cell));
-	const double share = clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr);
+	foreach (cell, rel->baserestrictinfo) {
+		RestrictInfo *other = lfirst_node(RestrictInfo, cell);
+		if (has_list_term(other->clause))
+			continue;
+		others = lappend(others, other);
+		if (other->leakproof || other->security_level <= given->security_level)
+			earlier = lappend(earlier, other);
+	}
+	const double share = clauselist_selectivity(root, earlier, static_cast<int>(rel->relid), JOIN_INNER, nullptr);
 	return !has_costly_list(root, reinterpret_cast<Node *>(given->clause), rows_for_one_list(root, rel) * share) &&
 		   !predicate_implied_by(list_make1(given->clause), others, false);
 }

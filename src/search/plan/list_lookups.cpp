@@ -85,21 +85,25 @@ bool may_be_searched(const Var *column, const FromLevel &own)
 
 /* ---- IN as EXISTS ---- */
 
+/* It marks the subquery in stmt_location, which only a whole statement uses. */
+constexpr int kWasIn = -2;
+
 bool is_own_column(void *expression)
 {
 	Expr *bare = without_relabeling(expression);
 	return IsA(bare, Var) && castNode(Var, bare)->varlevelsup == 0 && castNode(Var, bare)->varattno > 0;
 }
 
-/* Whether a further condition in its WHERE only removes the rows of the result that fail it. */
+/* Whether a further condition in its WHERE only removes the rows of the result that fail it. EXISTS would drop
+ * DISTINCT, and the list might then be too long for a hash table. */
 bool is_plain_selection(Query *query)
 {
 	auto *node = reinterpret_cast<Node *>(query);
 	return query->commandType == CMD_SELECT && query->setOperations == nullptr && query->cteList == NIL &&
 		   !query->hasAggs && query->groupClause == NIL && query->groupingSets == NIL && query->havingQual == nullptr &&
-		   !query->hasWindowFuncs && !query->hasTargetSRFs && !query->hasDistinctOn && query->limitCount == nullptr &&
-		   query->limitOffset == nullptr && query->rowMarks == NIL && !contain_vars_of_level(node, 1) &&
-		   !contain_volatile_functions(node);
+		   !query->hasWindowFuncs && !query->hasTargetSRFs && query->distinctClause == NIL &&
+		   query->limitCount == nullptr && query->limitOffset == nullptr && query->rowMarks == NIL &&
+		   !contain_vars_of_level(node, 1) && !contain_volatile_functions(node);
 }
 
 /* The operator may meet rows that the subquery's other conditions would reject, so it must be leakproof. */
@@ -134,6 +138,7 @@ void turn_into_exists(SubLink *in)
 	IncrementVarSublevelsUp(test, 1, 0);
 	test = with_key(test, linitial_node(TargetEntry, keys->targetList)->expr);
 	keys->jointree->quals = make_and_qual(keys->jointree->quals, test);
+	keys->stmt_location = kWasIn;
 	in->subLinkType = EXISTS_SUBLINK;
 	in->testexpr = nullptr;
 	in->operName = NIL;
@@ -178,11 +183,39 @@ bool find_searches(Node *node, void *context)
 	return false;
 }
 
+/* ---- its two plans ---- */
+
+/* Of two plans with equal costs, PostgreSQL takes the later one, which has the list. */
+bool prefer_lists(Node *node, void *root)
+{
+	if (node == nullptr || !IsA(node, AlternativeSubPlan))
+		return node != nullptr && pg::walk_expression(node, prefer_lists, root);
+	const List *plans = castNode(AlternativeSubPlan, node)->subplans;
+	if (SubPlan *lookup = linitial_node(SubPlan, plans); is_lookup_for_in(static_cast<PlannerInfo *>(root), lookup)) {
+		lookup->startup_cost = llast_node(SubPlan, plans)->startup_cost;
+		lookup->per_call_cost = llast_node(SubPlan, plans)->per_call_cost;
+	}
+	return false;
+}
+
 } /* namespace */
 
 void allow_list_lookups(Query *query)
 {
 	allow_lookups_at({query, nullptr});
+}
+
+void reserve_lookups(PlannerInfo *root, const RelOptInfo *rel)
+{
+	if (!root->hasAlternativeSubPlans || rel->reloptkind != RELOPT_BASEREL)
+		return;
+	prefer_lists(reinterpret_cast<Node *>(planner_rt_fetch(rel->relid, root)->securityQuals), root);
+	prefer_lists(reinterpret_cast<Node *>(root->parse->jointree), root);
+}
+
+bool is_lookup_for_in(const PlannerInfo *root, const SubPlan *lookup)
+{
+	return list_nth_node(PlannerInfo, root->glob->subroots, lookup->plan_id - 1)->parse->stmt_location == kWasIn;
 }
 
 } /* namespace vecext::search */

@@ -14,4 +14,11 @@ namespace vecext::search {
 /* Changes the query in place, before it is planned. */
 void allow_list_lookups(Query *query);
 
+/* Keeps all other plans from choosing those lookups. They would choose by estimates, and might scan a table for each
+ * row. Call it for each table before its conditions get their costs. */
+void reserve_lookups(PlannerInfo *root, const RelOptInfo *rel);
+
+/* Whether the statement had IN where this is the first of two alternatives. */
+bool is_lookup_for_in(const PlannerInfo *root, const SubPlan *lookup);
+
 } /* namespace vecext::search */

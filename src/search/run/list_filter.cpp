@@ -32,6 +32,12 @@ struct FilterNode {
 
 namespace {
 
+/* A value that an index scan compares with. */
+struct SingleKey {
+	ExprState *value;
+	List *terms; /* all FilterNodes that have it */
+};
+
 TermPlan decode_term(const List *term)
 {
 	return {static_cast<TermPlan::Kind>(number_at(term, 0)), number_at(term, 1), number_at(term, 2),
@@ -119,11 +125,28 @@ Datum evaluate_keys(ExprState *state, ExprContext *context, bool *is_null)
 	return *is_null ? 0 : node.keys->array();
 }
 
-ExprState *as_expression(ExprStateEvalFunc evaluate, FilterNode *node)
+/* The same holds for a value that only guarded terms have, as in `$1 <> '' AND id = $1::int`. */
+Datum evaluate_single_key(ExprState *state, ExprContext *context, bool *is_null)
+{
+	const SingleKey &key = *static_cast<SingleKey *>(state->evalfunc_private);
+	ListCell *cell;
+	foreach (cell, key.terms)
+		if (!is_guarded(filter_node_at(cell), context))
+			return ExecEvalExpr(key.value, context, is_null);
+	*is_null = filter_node_at(list_head(key.terms)).withheld_keys = true;
+	return 0;
+}
+
+bool has_part(Node *node, void *part)
+{
+	return node != nullptr && (equal(node, part) || pg::walk_expression(node, has_part, part));
+}
+
+ExprState *as_expression(ExprStateEvalFunc evaluate, void *subject)
 {
 	ExprState *state = makeNode(ExprState);
 	state->evalfunc = evaluate;
-	state->evalfunc_private = node;
+	state->evalfunc_private = subject;
 	return state;
 }
 
@@ -216,6 +239,20 @@ FilterNode *ListFilter::term_with(Expr *list) const
 	return nullptr;
 }
 
+ExprState *ListFilter::with_guards(ExprState *key) const
+{
+	ListCell *cell;
+	foreach (cell, scan_->plan->qual)
+		if (node_for(quals_, lfirst(cell)) == nullptr && has_part(static_cast<Node *>(lfirst(cell)), key->expr))
+			return key;
+	List *terms = NIL;
+	foreach (cell, terms_)
+		if (has_part(reinterpret_cast<Node *>(filter_node_at(cell).condition), key->expr))
+			terms = lappend(terms, lfirst(cell));
+	return terms == NIL ? key
+						: as_expression(evaluate_single_key, candidates::create<SingleKey>(SingleKey{key, terms}));
+}
+
 /* Other operators may take the same array as a whole, with its NULLs and duplicates. */
 void ListFilter::supply_keys(PlanState *bitmap) const
 {
@@ -225,16 +262,15 @@ void ListFilter::supply_keys(PlanState *bitmap) const
 			supply_keys(part);
 		return;
 	}
-	const auto supply = [this](ExprState *&list) {
-		if (FilterNode *term = term_with(list->expr))
-			list = as_expression(evaluate_keys, term);
+	const auto supply = [this](ExprState *&key, bool is_list) {
+		FilterNode *term = is_list ? term_with(key->expr) : nullptr;
+		key = term != nullptr ? as_expression(evaluate_keys, term) : with_guards(key);
 	};
 	const auto *scan = castNode(BitmapIndexScanState, bitmap);
 	for (IndexRuntimeKeyInfo &key : std::span(scan->biss_RuntimeKeys, scan->biss_NumRuntimeKeys))
-		if (key.scan_key->sk_flags & SK_SEARCHARRAY)
-			supply(key.key_expr);
+		supply(key.key_expr, key.scan_key->sk_flags & SK_SEARCHARRAY);
 	for (IndexArrayKeyInfo &key : std::span(scan->biss_ArrayKeys, scan->biss_NumArrayKeys))
-		supply(key.array_expr);
+		supply(key.array_expr, true);
 	/* EXPLAIN would count a parallel worker's subplan once for each node that has it. */
 	ListCell *cell;
 	foreach (cell, bitmap->subPlan)

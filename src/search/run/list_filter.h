@@ -47,9 +47,9 @@ public:
 	bool is_empty() const { return quals_ == NIL; }
 	/* As ExecInitQual(), for some of the plan's quals. */
 	ExprState *prepare(List *quals) const;
-	/* Makes the index scans of a bitmap's plan take the keys that were fetched. */
+	/* Makes the index scans of a bitmap's plan take the keys that were fetched, and skip the keys of guarded terms. */
 	void supply_keys(PlanState *bitmap) const;
-	/* True if a bitmap has left out a list because of a fixed term. That term may have changed. */
+	/* True if a bitmap has left out keys because of a fixed term. That term may have changed. */
 	bool rescan() const;
 
 	/* The rest may fetch lists and evaluate fixed terms. */
@@ -65,6 +65,7 @@ public:
 private:
 	FilterNode *compile(Expr *condition, const List *terms, int *next);
 	FilterNode *term_with(Expr *list) const;
+	ExprState *with_guards(ExprState *key) const;
 	void correct_size(Node *condition, double rows, BitmapSize *size) const;
 
 	PlanState *scan_;
