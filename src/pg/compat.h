@@ -15,6 +15,10 @@
 #ifdef __GLIBC__
 #include <libintl.h>
 #endif
+/* It also makes vsnprintf a macro, and libc++ calls std::vsnprintf in this header. */
+#ifdef _LIBCPP_VERSION
+#include <locale>
+#endif
 
 extern "C" {
 #include "postgres.h"

@@ -29,7 +29,7 @@ double inverse_frequency(uint64 documents, uint64 frequency)
 struct CorpusCounts {
 	SparseVector *query;
 	uint64 documents;
-	uint64 *frequencies; /* one for each element of the query */
+	uint64_t *frequencies; /* one for each element of the query */
 };
 
 CorpusCounts *new_corpus_counts(MemoryContext context, const SparseVector *query)
@@ -37,7 +37,7 @@ CorpusCounts *new_corpus_counts(MemoryContext context, const SparseVector *query
 	auto *counts = static_cast<CorpusCounts *>(MemoryContextAllocZero(context, sizeof(CorpusCounts)));
 	counts->query = static_cast<SparseVector *>(MemoryContextAlloc(context, VARSIZE(query)));
 	memcpy(counts->query, query, VARSIZE(query));
-	counts->frequencies = static_cast<uint64 *>(MemoryContextAllocZero(context, sizeof(uint64) * query->nnz));
+	counts->frequencies = static_cast<uint64_t *>(MemoryContextAllocZero(context, sizeof(uint64_t) * query->nnz));
 	return counts;
 }
 
@@ -84,7 +84,7 @@ void count_document(CorpusCounts *counts, const SparseVector *document)
 
 } /* namespace */
 
-SparseVector *weight_by_idf(const SparseVector *query, uint64 documents, const uint64 *frequencies)
+SparseVector *weight_by_idf(const SparseVector *query, uint64 documents, const uint64_t *frequencies)
 {
 	auto *weights = static_cast<float *>(palloc(sizeof(float) * query->nnz));
 	int32 kept = 0;

@@ -14,6 +14,6 @@ namespace vecext::types {
  * number of those that have element i; more than N counts as N. A product that is too small
  * for float is dropped, and one that is too large raises 22003.
  */
-SparseVector *weight_by_idf(const SparseVector *query, uint64 documents, const uint64 *frequencies);
+SparseVector *weight_by_idf(const SparseVector *query, uint64 documents, const uint64_t *frequencies);
 
 } /* namespace vecext::types */

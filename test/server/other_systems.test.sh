@@ -34,12 +34,15 @@ check_system() {
 	: >"$tap_work/empty.cpp"
 	rm -rf "$tap_work/zig"
 	mapfile -t options < <(ZIG_VERBOSE_CC=1 "$zig/zig" c++ -target "$2" -c "$tap_work/empty.cpp" -o "$tap_work/empty.o" 2>&1 |
-		grep -oE -- '-target [a-z][^ ]*|-isystem [^ ]*|-D_LIBC[^ ]*' | tr ' ' '\n' | sed '/VENDOR_AVAILABILITY/ s/=0/=1/')
+		grep -oE -- '-target [a-z][^ ]*|-isystem [^ ]*|-D_LIBC[^ ]*' | tr ' ' '\n')
+	[ "$1" != macOS ] || options=("${options[@]/VENDOR_AVAILABILITY_ANNOTATIONS=0/VENDOR_AVAILABILITY_ANNOTATIONS=1}")
+	# Zig's <cfloat> lacks these for macOS.
+	options+=(-DFLT_MAX=__FLT_MAX__ -DDBL_MAX=__DBL_MAX__)
 	for source in "${units[@]}" src/alias/stand_in.cpp $(printf '%s\n' "${apart[@]}" | grep -E "portable|/stemmer/|$3"); do
 		ok "$1: ${source#"$tap_work/units/"}" "$zig/zig" clang -std=c++20 -fsyntax-only -w -nostdinc -D_GNU_SOURCE "${options[@]}" \
 			-Isrc -Iinclude -isystem "$(pg_config --includedir-server)" -idirafter "$libraries" "$source"
 	done
 }
-check_system macOS aarch64-macos.13.0 'neon|posix'
+check_system macOS aarch64-macos.13.3 'neon|posix'
 check_system musl x86_64-linux-musl linux
 done_testing

@@ -115,8 +115,8 @@ void init_run(CheckRun *run, const pages::InspectedIndex &inspected, CheckMode m
 	run->projections[0] = arena.allocate<float>(space.padded);
 	run->projections[1] = arena.allocate<float>(space.padded);
 	run->scratch = arena.allocate<float>(space.padded);
-	run->code = arena.allocate<uint64>(space.padded / 64 * space.bits);
-	run->stored_code = arena.allocate<uint64>(space.padded / 64 * space.bits);
+	run->code = arena.allocate<uint64_t>(space.padded / 64 * space.bits);
+	run->stored_code = arena.allocate<uint64_t>(space.padded / 64 * space.bits);
 }
 
 /* The format must fit the column and the operator class that the catalog names. */

@@ -109,7 +109,7 @@ struct CheckRun {
 	/* Scratch for comparing an edge with what it should be. */
 	float *projections[2];
 	float *scratch;
-	uint64 *code, *stored_code;
+	uint64_t *code, *stored_code;
 	NodeCoder coder; /* compact indexes with a model */
 	uint8 *node_code;
 

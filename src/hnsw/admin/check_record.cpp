@@ -174,7 +174,7 @@ void check_edges(const RecordCheck &check)
 
 /* ---- codes ---- */
 
-uint32 different_bits(const uint64 *a, const uint64 *b, uint32 words)
+uint32 different_bits(const uint64_t *a, const uint64_t *b, uint32 words)
 {
 	uint32 bits = 0;
 	for (uint32 w = 0; w < words; w++)

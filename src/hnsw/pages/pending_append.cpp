@@ -45,7 +45,7 @@ struct NewEntry {
 	const IndexedValue &value;
 	std::span<const uint8> stored;
 	CentreCode code;
-	uint64 *words;
+	uint64_t *words;
 };
 
 void encode_entry(const IndexHandle *handle, NewEntry &entry)
@@ -53,7 +53,7 @@ void encode_entry(const IndexHandle *handle, NewEntry &entry)
 	const CodeSpace &space = handle->space;
 	auto *projection = static_cast<float *>(palloc(sizeof(float) * space.padded));
 	auto *wide = static_cast<float *>(palloc(sizeof(float) * space.dims));
-	entry.words = static_cast<uint64 *>(palloc(code_bytes(space.padded, space.bits)));
+	entry.words = static_cast<uint64_t *>(palloc(code_bytes(space.padded, space.bits)));
 	space.project(entry.value.value, projection);
 	entry.code = encode_from_centre(space, kernels(), entry.value.value, projection, wide, entry.words);
 }

@@ -27,7 +27,7 @@ void EdgeWriter::init(Relation index, const IndexHandle *handle, MemoryContext c
 	const uint32 padded = handle->space.padded;
 	neighbour_code_.init(arena, padded, handle->format.code_bits);
 	scratch_ = arena.allocate<float>(padded);
-	code_ = arena.allocate<uint64>(padded / 64 * handle->format.code_bits);
+	code_ = arena.allocate<uint64_t>(padded / 64 * handle->format.code_bits);
 }
 
 /* ---- edges to the point ---- */
@@ -178,7 +178,7 @@ void EdgeWriter::replace_edges(uint32 id, const uint32 *lost, uint32 lost_count,
 {
 	auto *factors = search_.memory().allocate<CodeFactors>(added_count + 1);
 	const uint32 words = handle_->coded() ? handle_->space.padded / 64 * handle_->format.code_bits : 0;
-	auto *codes = search_.memory().allocate<uint64>(words * (added_count + 1));
+	auto *codes = search_.memory().allocate<uint64_t>(words * (added_count + 1));
 	for (uint32 k = 0; k < added_count; k++)
 		factors[k] = encode(search_.projected(), search_.project(added[k]), added[k].distance, codes + k * words);
 	PAUSE_POINT("repair");
@@ -358,7 +358,7 @@ int EdgeWriter::spare_slot(const FoundNode &from)
 /* ---- writing ---- */
 
 /* `code` gets the code of an edge; coded layouts only. */
-CodeFactors EdgeWriter::encode(const ProjectedValue &from, const ProjectedValue &to, float distance, uint64 *code)
+CodeFactors EdgeWriter::encode(const ProjectedValue &from, const ProjectedValue &to, float distance, uint64_t *code)
 {
 	if (!handle_->coded())
 		return {0, 0};

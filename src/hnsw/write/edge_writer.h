@@ -72,7 +72,7 @@ private:
 	int pick_slot_plain(const FoundNode &from, const uint32 *ids, uint32 count);
 	int pick_slot_by_codes(const FoundNode &from, const uint32 *ids, uint32 count);
 
-	CodeFactors encode(const ProjectedValue &from, const ProjectedValue &to, float distance, uint64 *code);
+	CodeFactors encode(const ProjectedValue &from, const ProjectedValue &to, float distance, uint64_t *code);
 	bool put_edge(const FoundNode &from, const ProjectedValue &projected, int slot, uint32 to);
 	bool write_edge(uint32 from, int slot, uint32 to, const CodeFactors &factors);
 	void rewrite_list(const FoundNode &from, const ProjectedValue &projected, const uint32 *dropped,
@@ -84,7 +84,7 @@ private:
 	NodeCoder neighbour_coder_; /* compact: of a neighbour */
 	float *to_node_, *to_new_;  /* distances from each of a node's neighbours to it, and to the point */
 	float *scratch_;            /* padded floats */
-	uint64 *code_;              /* of the edge to be written */
+	uint64_t *code_;            /* of the edge to be written */
 };
 
 } /* namespace vecext::hnsw */
