@@ -18,7 +18,7 @@ SOURCES = $(sort $(wildcard src/*.cpp src/pg/*.cpp src/pg/*/*.cpp src/types/*.cp
 # Most sources are compiled in groups (cmake/unity.py), unless UNITY=no is given or Python is
 # missing. Graph walks stay apart, so that other code cannot change what is inlined in them.
 UNITY ?= yes
-APART = $(filter src/hnsw/search/% src/hnsw/write/%,$(SOURCES))
+APART = $(wildcard src/hnsw/search/*_walk.cpp) src/hnsw/search/descent.cpp src/hnsw/write/neighbour_search.cpp
 ifeq ($(UNITY),yes)
 UNITS := $(shell command -v python3 >/dev/null && cmake/unity.py $(BUILD)/extension/unit $(filter-out $(APART),$(SOURCES)))
 endif
@@ -44,8 +44,8 @@ REGRESS_OPTS = --inputdir=. --outputdir=$(BUILD)/regress --load-extension=vecext
 # INJECTION=yes: with the pause points of src/pg/injection.h, for tests.
 PG_CPPFLAGS = $(if $(INJECTION),-DVECEXT_INJECTION) -Isrc -Iinclude -isystem $(shell $(PG_CONFIG) --includedir-server) \
 	-idirafter src/pg/fallback
-# -g1 is enough for backtraces and compiles faster than PostgreSQL's -g.
-OPTIMIZE ?= -O2 -g1
+# Backtraces name functions without PostgreSQL's -g. CXXFLAGS=-g1 in the environment adds line numbers.
+OPTIMIZE ?= -O2 -g0
 PG_CXXFLAGS = -std=c++20 $(OPTIMIZE) -Wall -Wextra $(if $(filter yes 1,$(WERROR)),-Werror) -Wno-register -Wno-unused-parameter -fvisibility=hidden -ffp-contract=off -MD -MP -pthread
 # The core's build lists the libraries that it has found. Archives keep their symbols hidden: see VECEXT_STEMMER there.
 HIDE_ARCHIVES = -Wl,--exclude-libs,ALL
@@ -73,8 +73,9 @@ COMPILER = $(CXX) $(CXXFLAGS)
 
 # GCC takes an included source for a header, where unnamed namespaces would be a mistake. It
 # also reports initialized variables as maybe uninitialized, depending on the grouping.
-# UNITY=no keeps both warnings.
-$(BUILD)/extension/%.o: override CXXFLAGS += $(if $(IS_CLANG),,-Wno-subobject-linkage -Wno-maybe-uninitialized)
+# UNITY=no keeps both warnings. The parameter spares it the collection of garbage, as in cmake/unity.cmake.
+GCC_UNITY_FLAGS = -Wno-subobject-linkage -Wno-maybe-uninitialized --param=ggc-min-heapsize=786432
+$(BUILD)/extension/%.o: override CXXFLAGS += $(if $(IS_CLANG),,$(GCC_UNITY_FLAGS))
 
 -include $(OBJS:.o=.d) $(TRANSPORT).d
 

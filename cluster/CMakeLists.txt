@@ -1,5 +1,4 @@
-# The sidecar, vecextd. One static library for each layer, linked downwards only.
-# test/lint/check_layers has their order.
+# The sidecar, vecextd. test/lint/check_layers has the order of its layers.
 cmake_minimum_required(VERSION 3.25)
 project(vecextd CXX)
 include(${CMAKE_CURRENT_SOURCE_DIR}/../cmake/warnings.cmake)
@@ -36,7 +35,22 @@ pkg_check_modules(PQ REQUIRED IMPORTED_TARGET libpq)
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
 pkg_check_modules(SNAPSHOT_FORMATS REQUIRED IMPORTED_TARGET liblz4 libcbor pugixml)
 find_package(Protobuf REQUIRED)
-pkg_check_modules(GRPC REQUIRED IMPORTED_TARGET grpc++)
+# pkg_check_modules() asks a dozen times, and pkgconf 1.8 needs seconds for each answer about gRPC.
+if(NOT VECEXT_GRPC_FLAGS)
+	execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --cflags --libs grpc++ OUTPUT_VARIABLE flags COMMAND_ERROR_IS_FATAL ANY)
+	separate_arguments(flags UNIX_COMMAND "${flags}")
+	set(VECEXT_GRPC_FLAGS ${flags} CACHE INTERNAL "")
+endif()
+add_library(grpc_library INTERFACE IMPORTED)
+foreach(flag ${VECEXT_GRPC_FLAGS})
+	if(flag MATCHES "^-I(.+)")
+		target_include_directories(grpc_library INTERFACE ${CMAKE_MATCH_1})
+	elseif(flag MATCHES "^-D")
+		target_compile_options(grpc_library INTERFACE ${flag})
+	else()
+		target_link_libraries(grpc_library INTERFACE ${flag})
+	endif()
+endforeach()
 # The limit on resets came with 1.57. Debian 12 has it in 1.52.
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2>=1.52)
 pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
@@ -55,91 +69,65 @@ if(CMAKE_BUILD_TYPE MATCHES "^(RelWithDebInfo|Sanitize)$" AND fmt_VERSION_MAJOR 
 	target_link_libraries(spdlog::spdlog INTERFACE fmt_once)
 endif()
 
-# Lowers the optimization of targets that no search or update spends its time in.
-function(compile_cheaply level)
-	foreach(target ${ARGN})
-		target_compile_options(${target} PRIVATE $<$<CONFIG:RelWithDebInfo>:${level}>)
-	endforeach()
-endfunction()
+add_subdirectory(${CMAKE_CURRENT_SOURCE_DIR}/../src/core core)
+add_subdirectory(dashboard)
 
-# The files with a suffix in and below a folder, except those that an earlier call has taken.
-function(take_files result folder suffix)
-	file(GLOB_RECURSE found CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.${suffix})
+# All code but main(). Programs link every object, because descriptions of services are asked for by name only.
+add_library(sidecar OBJECT)
+target_include_directories(sidecar PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/../include)
+target_link_libraries(sidecar PUBLIC vecext_core dashboard_files Threads::Threads simdjson::simdjson spdlog::spdlog yaml-cpp
+	OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB grpc_library PkgConfig::CURL PkgConfig::NGHTTP2 PkgConfig::PQ
+	PkgConfig::PROMETHEUS PkgConfig::SNAPSHOT_FORMATS)
+
+# The files with a suffix in and below some folders, except those that an earlier call has taken.
+function(take_files result suffix)
+	list(TRANSFORM ARGN REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0/*.${suffix}")
+	file(GLOB_RECURSE found CONFIGURE_DEPENDS ${ARGN})
 	get_property(taken DIRECTORY PROPERTY taken_files)
 	list(REMOVE_ITEM found ${taken})
 	set_property(DIRECTORY APPEND PROPERTY taken_files ${found})
 	set(${result} ${found} PARENT_SCOPE)
 endfunction()
 
-# A library of a folder's sources. Add a subfolder that is its own library before its parent.
-function(add_layer name folder)
-	take_files(sources ${folder} cpp)
-	add_library(${name} STATIC)
-	unity_sources(${name} ${name} ${sources})
-	take_files(protos ${folder} proto)
-	if(protos)
-		target_messages(${name} ${protos})
-	endif()
-	target_include_directories(${name} PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/../include)
-	target_link_libraries(${name} PUBLIC ${ARGN})
+# Compiles the sources of some folders together. Headers and their templates take half of the compiler's time, so a
+# part has folders that include much the same. Name a subfolder before its parent.
+function(add_part name)
+	cmake_parse_arguments(PARSE_ARGV 1 part "" "" "OPTIONS;FILES")
+	take_files(sources cpp ${part_UNPARSED_ARGUMENTS})
+	unity_units(units ${name} LINES 10500 ${sources} ${part_FILES})
+	add_units(sidecar ${units})
+	set_source_files_properties(${units} PROPERTIES COMPILE_OPTIONS "${part_OPTIONS}")
 endfunction()
 
-add_subdirectory(${CMAKE_CURRENT_SOURCE_DIR}/../src/core core)
-add_subdirectory(dashboard)
+add_part(base model tracing base logging auth audit telemetry api/common)
+add_part(transport postgres peer shard/replica replication)
+add_part(shard shard)
+add_part(dispatch collection/catalog collection/metadata dispatch)
+add_part(collection collection)
+add_part(snapshot snapshot)
+add_part(http api/http)
+add_part(rest api/rest)
+# Fields that Qdrant calls deprecated are still read.
+add_part(grpc api/grpc OPTIONS -Wno-deprecated-declarations)
+# No search or update spends its time in the rest. It comes last, because the linker keeps the first copy of a template.
+file(GLOB node_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
+list(FILTER node_sources EXCLUDE REGEX "/main\\.cpp$")
+add_part(control consensus maintenance resharding inference FILES ${node_sources} OPTIONS $<$<CONFIG:RelWithDebInfo>:-O1>)
+add_part(config config OPTIONS $<$<CONFIG:RelWithDebInfo>:-O0>)
 
-add_layer(tracing tracing Threads::Threads)
-add_layer(model model simdjson::simdjson)
-add_layer(files base/files model)
-add_layer(http_client base/http_client files model spdlog::spdlog PkgConfig::CURL)
-add_layer(scheduling base/scheduling logging model Threads::Threads)
-add_layer(process base/process Threads::Threads)
-add_layer(rpc peer/rpc files scheduling model logging PkgConfig::GRPC OpenSSL::Crypto Threads::Threads)
-add_layer(peer peer rpc tracing model logging OpenSSL::Crypto)
-add_layer(consensus consensus peer rpc files process model logging simdjson::simdjson OpenSSL::Crypto)
-add_layer(postgres postgres files process tracing scheduling model logging PkgConfig::PQ Threads::Threads)
-add_layer(replica shard/replica model)
-add_layer(shard shard replica peer postgres model vecext_core simdjson::simdjson)
-add_layer(collection collection shard postgres model vecext_core)
-add_layer(snapshot snapshot collection http_client files config logging PkgConfig::SNAPSHOT_FORMATS OpenSSL::Crypto)
-add_layer(replication replication shard replica peer model logging)
-add_layer(resharding resharding collection peer model logging)
-add_layer(inference inference http_client config tracing model simdjson::simdjson)
-add_layer(maintenance maintenance replication consensus collection peer model logging)
-add_layer(dispatch dispatch maintenance inference resharding replication consensus peer collection model logging)
-add_layer(config config tracing model yaml-cpp)
-add_layer(logging logging config spdlog::spdlog)
-add_layer(telemetry telemetry tracing http_client logging ZLIB::ZLIB PkgConfig::PROMETHEUS)
-add_layer(auth auth model simdjson::simdjson OpenSSL::Crypto)
-add_layer(audit audit peer files model vecext_core spdlog::spdlog)
-add_layer(http api/http model files scheduling spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB Threads::Threads)
-add_layer(api_common api/common audit auth model vecext_core spdlog::spdlog)
-add_layer(api_rest api/rest api_common dashboard_files dispatch snapshot http auth config logging telemetry model vecext_core simdjson::simdjson)
+take_files(protos proto api/grpc/proto)
+target_messages(sidecar qdrant ${protos})
+take_files(protos proto consensus dispatch maintenance peer replication shard snapshot telemetry)
+target_messages(sidecar own ${protos})
 
 set(commit_source ${CMAKE_CURRENT_BINARY_DIR}/commit.cpp)
 add_custom_target(commit BYPRODUCTS ${commit_source} COMMENT "Reading the commit" VERBATIM
 	COMMAND ${CMAKE_COMMAND} -DROOT=${cmake_dir}/.. -DOUTPUT=${commit_source} -P ${cmake_dir}/commit.cmake)
-target_sources(config PRIVATE ${commit_source})
-add_dependencies(config commit)
+target_sources(sidecar PRIVATE ${commit_source})
+add_dependencies(sidecar commit)
 
-take_files(protos api/grpc/proto proto)
-add_library(grpc_messages STATIC)
-target_messages(grpc_messages ${protos})
-
-# The whole archive: descriptions of services are asked for by name only.
-add_layer(api_grpc api/grpc api_common http $<LINK_LIBRARY:WHOLE_ARCHIVE,grpc_messages> dispatch snapshot auth config telemetry model vecext_core simdjson::simdjson
-	spdlog::spdlog PkgConfig::NGHTTP2 Threads::Threads)
-# Fields that Qdrant calls deprecated are still read.
-target_compile_options(api_grpc PRIVATE -Wno-deprecated-declarations)
-
-compile_cheaply(-O0 config)
-compile_cheaply(-O1 consensus maintenance resharding process replica replication http_client inference)
-
-file(GLOB main_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
-add_executable(vecextd)
-unity_sources(vecextd vecextd ${main_sources})
-# The linker keeps the first copy of a template. These would otherwise follow config, and get its unoptimized ones.
-target_sources(vecextd PRIVATE $<TARGET_OBJECTS:model> $<TARGET_OBJECTS:tracing>)
-target_link_libraries(vecextd PRIVATE api_rest api_grpc)
+add_executable(vecextd main.cpp)
+target_link_libraries(vecextd PRIVATE sidecar)
 install(TARGETS vecextd RUNTIME)
 install(PROGRAMS migrate/vecext-migrate TYPE BIN)
 
@@ -155,13 +143,13 @@ if(GTest_FOUND)
 	add_executable(cluster_unit EXCLUDE_FROM_ALL)
 	unity_sources(cluster_unit cluster_unit ${test_sources})
 	target_compile_definitions(cluster_unit PRIVATE VECEXT_TEST_DATA="test/unit/cluster/data")
-	target_link_libraries(cluster_unit PRIVATE api_rest api_grpc dispatch GTest::gtest_main)
+	target_link_libraries(cluster_unit PRIVATE sidecar GTest::gtest_main)
 	gtest_discover_tests(cluster_unit DISCOVERY_TIMEOUT 60 WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}/..)
 
 	# The storage against a real PostgreSQL: test/server/sidecar_storage.test.sh.
 	file(GLOB storage_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/../test/server/sidecar/*.cpp)
 	add_executable(cluster_storage EXCLUDE_FROM_ALL)
 	unity_sources(cluster_storage cluster_storage ${storage_sources})
-	target_link_libraries(cluster_storage PRIVATE dispatch simdjson::simdjson GTest::gtest_main)
-	compile_cheaply(-O0 cluster_unit cluster_storage)
+	target_link_libraries(cluster_storage PRIVATE sidecar GTest::gtest_main)
+	set_property(TARGET cluster_unit cluster_storage APPEND PROPERTY COMPILE_OPTIONS $<$<CONFIG:RelWithDebInfo>:-O0>)
 endif()

@@ -9,8 +9,8 @@ file(MAKE_DIRECTORY ${VECEXT_MESSAGES_DIR})
 # them, which needs much less generated code.
 set(VECEXT_RARE_MESSAGES collections)
 
-# Adds the code of .proto files to a target. x.proto is included as "x.pb.h".
-function(target_messages target)
+# Adds the code of .proto files to a target. GROUP names their unity file. x.proto is included as "x.pb.h".
+function(target_messages target group)
   set(out ${VECEXT_MESSAGES_DIR})
   set(sources "")
   set(unit "")
@@ -33,10 +33,10 @@ function(target_messages target)
 
   if(VECEXT_USE_UNITY)
     # Protobuf's own header has a member "schemas", so it comes before the macros.
-    file(CONFIGURE OUTPUT ${out}/${target}_unity.cc
+    file(CONFIGURE OUTPUT ${out}/${group}_unity.cc
          CONTENT "#include <google/protobuf/generated_message_reflection.h>\n${unit}")
     set_source_files_properties(${sources} PROPERTIES HEADER_FILE_ONLY ON)
-    list(APPEND sources ${out}/${target}_unity.cc)
+    list(APPEND sources ${out}/${group}_unity.cc)
   endif()
   # Generated code is not held to our warnings. What copies vectors is in the library, so -O1 is enough.
   set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS "-w;-O1;-g0")

@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """Groups C++ sources into unity files, so that shared headers are compiled once for each group.
 
-usage: unity.py PREFIX SOURCE...
-
 Writes PREFIX_1.cpp, PREFIX_2.cpp and so on, and prints their paths. Unchanged files keep
 their time stamps. They include by relative path, so clones share ccache's entries.
 
@@ -12,9 +10,9 @@ whose private names it uses. The names are found by layout: clang-format starts 
 declaration at namespace scope in the first column.
 """
 
+import argparse
 import os
 import re
-import sys
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -79,9 +77,9 @@ def read_source(path: Path) -> Source:
     return Source(path, code.count("\n"), private, private | set(USE.findall(code)), set(ALIAS.findall(code)))
 
 
-def try_to_add(source: Source, group: list[Source]) -> bool:
+def try_to_add(source: Source, group: list[Source], max_lines: int) -> bool:
     """Inserts the source as late as possible, if there is a place where no name leaks."""
-    if group and source.lines + sum(other.lines for other in group) > MAX_LINES:
+    if group and source.lines + sum(other.lines for other in group) > max_lines:
         return False
     place = next((i for i, other in enumerate(group) if other.leaks_into(source)), len(group))
     if any(source.leaks_into(other) for other in group[place:]):
@@ -90,10 +88,10 @@ def try_to_add(source: Source, group: list[Source]) -> bool:
     return True
 
 
-def group_sources(sources: list[Source]) -> list[list[Source]]:
+def group_sources(sources: list[Source], max_lines: int) -> list[list[Source]]:
     groups: list[list[Source]] = []
     for source in sources:
-        if not any(try_to_add(source, group) for group in groups):
+        if not any(try_to_add(source, group, max_lines) for group in groups):
             groups.append([source])
     return groups
 
@@ -107,11 +105,14 @@ def write_unit(unit: Path, group: list[Source]) -> None:
 
 
 def main() -> None:
-    if len(sys.argv) < 2:
-        sys.exit(__doc__)
-    prefix, *paths = sys.argv[1:]
-    for number, group in enumerate(group_sources([read_source(Path(path)) for path in sorted(paths)]), 1):
-        unit = Path(f"{prefix}_{number}.cpp")
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--lines", type=int, default=MAX_LINES, help="the most lines of a group")
+    parser.add_argument("prefix", metavar="PREFIX")
+    parser.add_argument("sources", metavar="SOURCE", nargs="*")
+    options = parser.parse_args()
+    sources = [read_source(Path(path)) for path in sorted(options.sources)]
+    for number, group in enumerate(group_sources(sources, options.lines), 1):
+        unit = Path(f"{options.prefix}_{number}.cpp")
         write_unit(unit, group)
         print(unit)
 

@@ -21,7 +21,7 @@ std::atomic<int64_t> statement_nanoseconds;
 /* current() will not do: beyond the recorder's limit it is a parent, which other threads share. */
 constinit thread_local tracing::SpanRef running_command;
 
-std::string_view first_word(std::string_view sql)
+std::string_view command_word(std::string_view sql)
 {
 	const auto is_capital = [](char c) { return c >= 'A' && c <= 'Z'; };
 	const auto begin = std::ranges::find_if(sql, [](unsigned char c) { return c > ' ' && c != '('; });
@@ -69,7 +69,7 @@ std::string plan_of(Connection &connection, const std::string &sql, const Parame
 
 } /* namespace */
 
-CommandSpan::CommandSpan(std::string_view sql, int backend) : Span(first_word(sql), tracing::Kind::kClient)
+CommandSpan::CommandSpan(std::string_view sql, int backend) : Span(command_word(sql), tracing::Kind::kClient)
 {
 	set_text(tracing::kDbSystem, "postgresql");
 	if (backend != 0)
@@ -118,7 +118,7 @@ model::StatementTimes statement_times()
 void explain_if_wanted(tracing::SpanRef span, Connection &connection, const std::string &sql,
 					   const Parameters &parameters, Deadline deadline)
 {
-	if (!span || !span.recorder->wants_plans() || first_word(sql) != "SELECT" || !connection.is_idle())
+	if (!span || !span.recorder->wants_plans() || command_word(sql) != "SELECT" || !connection.is_idle())
 		return;
 	const CommandSpan explaining("EXPLAIN", connection.backend());
 	const tracing::Within hidden({});

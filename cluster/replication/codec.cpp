@@ -25,22 +25,22 @@ template <class Message> Message parsed(std::string_view bytes)
 	return message;
 }
 
-void put(replica::Position position, pb::Position *out)
+void encode_into(replica::Position position, pb::Position *out)
 {
 	out->set_epoch(position.epoch);
 	out->set_operation(position.operation);
 }
 
-void put(const replica::History &history, Positions *out)
+void encode_into(const replica::History &history, Positions *out)
 {
-	put(history.base, out->Add());
+	encode_into(history.base, out->Add());
 	for (const replica::Position end : history.ends)
-		put(end, out->Add());
+		encode_into(end, out->Add());
 }
 
-void put(const replica::Patch &patch, pb::Patch *out)
+void encode_into(const replica::Patch &patch, pb::Patch *out)
 {
-	put(patch.from, out->mutable_from());
+	encode_into(patch.from, out->mutable_from());
 	out->set_completes(patch.completes);
 	if (patch.body)
 		out->set_body(*patch.body);
@@ -85,17 +85,17 @@ std::string encode_request(const AddressedRequest &addressed)
 	message.set_shard(addressed.shard);
 	message.set_kind(request.kind);
 	message.set_epoch(request.epoch);
-	put(request.previous, message.mutable_previous());
+	encode_into(request.previous, message.mutable_previous());
 	for (const replica::Change &change : request.changes) {
 		pb::Change *out = message.add_changes();
-		put(change.position, out->mutable_position());
+		encode_into(change.position, out->mutable_position());
 		out->set_body(*change.body);
 	}
 	message.set_acknowledged(request.acknowledged);
-	put(request.patch, message.mutable_patch());
+	encode_into(request.patch, message.mutable_patch());
 	message.set_token(request.token);
 	message.set_table(request.table);
-	put(request.history, message.mutable_history());
+	encode_into(request.history, message.mutable_history());
 	return message.SerializeAsString();
 }
 
@@ -126,14 +126,14 @@ std::string encode_reply(const replica::Reply &reply)
 {
 	pb::Reply message;
 	message.set_promised(reply.status.promised);
-	put(reply.status.history, message.mutable_history());
+	encode_into(reply.status.history, message.mutable_history());
 	message.set_backlog(reply.status.backlog);
 	message.set_is_copying(reply.status.is_copying);
 	message.set_wanted(reply.status.wanted);
 	message.set_token(reply.token);
 	message.set_over_quota(reply.over_quota);
 	message.set_standing(static_cast<uint32_t>(reply.standing));
-	put(reply.patch, message.mutable_patch());
+	encode_into(reply.patch, message.mutable_patch());
 	return message.SerializeAsString();
 }
 

@@ -20,7 +20,7 @@ using model::MigrationStage;
 namespace {
 
 constexpr size_t kJobsAtOnce = 4;
-constexpr std::chrono::seconds kCheckpointPeriod{5}, kCallTimeout{60}, kReportTimeout{3}, kWarningPeriod{30};
+constexpr std::chrono::seconds kCheckpointPeriod{5}, kCallTimeout{60}, kProgressTimeout{3}, kWarningPeriod{30};
 
 /* Calls carry the routing of one state. Updates are for the local leader in one epoch only. */
 class PinnedShard final : public LedShard {
@@ -192,7 +192,7 @@ void CollectionJobs::report()
 	};
 	if (!news.empty())
 		store_.change([&](model::ClusterState *state) { collection::edit_collection(state, seen, note); },
-					  kReportTimeout);
+					  kProgressTimeout);
 }
 
 } /* namespace vecext::resharding */

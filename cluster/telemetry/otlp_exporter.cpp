@@ -7,11 +7,11 @@
 #include <zlib.h>
 
 #include <algorithm>
-#include <charconv>
 
 #include "logging/log.h"
 #include "otlp.pb.h"
 #include "base/http_client/client.h"
+#include "base/http_client/retries.h"
 
 namespace vecext::telemetry {
 
@@ -112,15 +112,6 @@ std::string gzipped(std::string plain)
 		throw std::runtime_error("zlib cannot compress a batch");
 	packed.resize(stream.total_out);
 	return packed;
-}
-
-/* 0 where it names no seconds. */
-milliseconds retry_after(const http_client::Response &response)
-{
-	const std::string text = response.header("retry-after");
-	uint32_t seconds = 0;
-	std::from_chars(text.data(), text.data() + text.size(), seconds);
-	return std::chrono::seconds(seconds);
 }
 
 uint64_t rejected_in(const std::string &answer)
@@ -266,7 +257,7 @@ OtlpExporter::Attempt OtlpExporter::post(http_client::Client &client, const std:
 			return {.rejected = rejected_in(answer)};
 		const long status = response.status;
 		return {"the collector answers " + std::to_string(status), status == 429 || (status >= 502 && status <= 504),
-				retry_after(response)};
+				http_client::retry_after(response)};
 	} catch (const http_client::TransferError &error) {
 		return {model::bare_text(error), true};
 	} catch (const model::Error &error) {

@@ -19,8 +19,8 @@ if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE RelWithDebInfo CACHE STRING "" FORCE)
 endif()
 set(VECEXT_CORE_OPTIMIZE -O3 CACHE STRING "Optimization of the core")
-# Lines and functions of backtraces suffice; all there is to know takes a fifth longer.
-set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "${VECEXT_CORE_OPTIMIZE} -g1")
+# Backtraces name functions. Line numbers (CXXFLAGS=-g1) take a sixth longer to compile.
+set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "${VECEXT_CORE_OPTIMIZE}")
 
 set(VECEXT_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, separated by commas; empty for none")
 if(LINUX)

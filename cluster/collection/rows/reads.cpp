@@ -32,7 +32,7 @@ uint64_t row_stamp(const State &state, model::ShardId shard)
 /* ---- which shards ---- */
 
 /* The values of `column = x` or `column = ANY (x)`, without NULL. Unset for any other condition. */
-std::optional<std::vector<rows::Field>> values_of(const RowTree &condition, std::string_view column)
+std::optional<std::vector<rows::Field>> fields_equal_to(const RowTree &condition, std::string_view column)
 {
 	const std::vector<RowTree> &sides = condition.arguments;
 	if ((condition.kind != rows::Node::kOperator && condition.kind != rows::Node::kAny) || condition.name != "=")
@@ -79,9 +79,9 @@ std::vector<ReadPart> parts_for(const State &state, const RowQuery &query, const
 		throw model::wrong_input("The collection has shard keys, so its table needs the column " + key + " jsonb")
 			.with_sqlstate(model::kColumnMismatch);
 	for (const RowTree &condition : query.conditions) {
-		if (const auto keys = key.empty() ? std::nullopt : values_of(condition, key))
+		if (const auto keys = key.empty() ? std::nullopt : fields_equal_to(condition, key))
 			keep_keys(*keys, &parts);
-		if (const auto ids = values_of(condition, "id"))
+		if (const auto ids = fields_equal_to(condition, "id"))
 			keep_owners(*ids, &parts);
 	}
 	return parts;
