@@ -9,10 +9,12 @@ import os
 import shutil
 import signal
 import socket
+import statistics
 import subprocess
 import sys
 import tempfile
 import threading
+import time
 import urllib.error
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -88,6 +90,19 @@ def processes_in(folder):
     return found
 
 
+def idle_megabytes(folder):
+    """The proportional set size. It is a median, because PostgreSQL's workers come and go."""
+    readings = []
+    for _ in range(9):
+        time.sleep(0.3)
+        kibibytes = 0
+        for process in processes_in(folder):
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                kibibytes += int(Path(f"/proc/{process}/smaps_rollup").read_text().split("Pss:")[1].split()[0])
+        readings.append(kibibytes * 1024 / 1e6)
+    return statistics.median(readings)
+
+
 def await_end(folder):
     wait_until(lambda: not processes_in(folder), "the end of all processes")
 
@@ -150,10 +165,11 @@ def test_real_clients_use_a_temporary_server_that_leaves_nothing(monkeypatch):
         db = vecext.start()
     with db:
         assert db.url.startswith("http://127.0.0.1:"), db.url
-        proportional = (Path(f"/proc/{each}/smaps_rollup").read_text() for each in processes_in(db.path))
-        megabytes = sum(int(text.split("Pss:")[1].split()[0]) for text in proportional) / 1000
+        megabytes = idle_megabytes(db.path)
         print(f"# {megabytes:.0f} MB when idle")
-        assert megabytes <= 130, megabytes  # it varies by a fifth from run to run
+        # A machine with more than 24 GB gets more buffers, and PostgreSQL's tables for them take a fiftieth.
+        buffers = one_value(db, "SELECT pg_size_bytes(current_setting('shared_buffers'))") / 1e6
+        assert megabytes <= 100 + max(buffers - 800, 0) / 50, megabytes
         same(first_answer(db.url), 2)
         client = QdrantClient(url=db.url, grpc_port=db.grpc_port, prefer_grpc=True)
         same(client.query_points("c", query=[1, 0], limit=1).points[0].id, 1)

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
     from typing_extensions import Self  # noqa: UP035 - typing has it only from Python 3.11
 
 _DEFAULTS = {"service.host": "127.0.0.1", "service.grpc_port": "0", "service.enable_cors": "false"}
+# PostgreSQL keeps all its WAL buffers in memory. They let a large write go on during an fsync, so few suffice without.
+_TEMPORARY = {"postgres.settings.fsync": "off", "postgres.settings.wal_buffers": "2MB"}
 _RESERVED = {
     "storage.storage_path": "pass path instead",
     "service.api_key": "pass api_key instead",
@@ -96,7 +98,7 @@ def start(
     try:
         chosen = {
             **_DEFAULTS,
-            **({"postgres.settings.fsync": "off"} if path is None else {}),
+            **(_TEMPORARY if path is None else {}),
             "storage.storage_path": str(use.folder),
             "storage.snapshots_path": str(use.folder / "snapshots"),
             "service.http_port": str(port),
