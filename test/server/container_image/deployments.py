@@ -90,16 +90,18 @@ def pod(service, storage):
 def pods():
     services = platforms.kubernetes({"key": {"api-key": KEY}}, "apiKeySecret=key,upgradePostgres=true")
     docker("network", "create", "pods")
-    with ExitStack() as stack:
-        containers = [
-            stack.enter_context(pod(each, folder(owner=(0, each.volume_group), mode=0o2775))) for each in services
-        ]
-        urls = [f"http://{container.address}:6333" for container in containers]
-        eventually(check_members, urls[0])
-        fill(urls[0], shard_number=1, replication_factor=3)
-        for container, url in zip(containers, urls):
-            eventually(check_replicas, url)
-            same(container.run("psql", "-Atc", "SELECT id FROM qdrant.c"), "1")
+    volumes = [folder(owner=(0, each.volume_group), mode=0o2775) for each in services]
+    for is_new in (True, False):
+        with ExitStack() as stack:
+            containers = [stack.enter_context(pod(*each)) for each in zip(services, volumes)]
+            urls = [f"http://{container.address}:6333" for container in containers]
+            eventually(check_members, urls[0])
+            if is_new:
+                fill(urls[0], shard_number=1, replication_factor=3)
+            for container, url in zip(containers, urls):
+                eventually(check_replicas, url)
+                same(container.run("psql", "-Atc", "SELECT id FROM qdrant.c"), "1")
+                same("nothing to upgrade" in container.log, not is_new)
 
 
 if __name__ == "__main__":

@@ -50,7 +50,11 @@ spec:
             - -c
             - |
               {{- if .Values.upgradePostgres }}
-              /usr/bin/vecextd --config-path /etc/vecextd/config.yaml --upgrade-postgres || exit
+              # A new volume has nothing to upgrade. An interrupted upgrade may have moved "data" away.
+              database=$QDRANT__STORAGE__STORAGE_PATH/postgres
+              if [ -e "$database/data" ] || [ -e "$database/upgrade" ]; then
+                /usr/bin/vecextd --config-path /etc/vecextd/config.yaml --upgrade-postgres || exit
+              fi
               {{- end }}
               if [ -e "/etc/vecextd/reinit-$POD_NAME" ]; then set -- --reinit; fi
               exec /usr/bin/vecextd --config-path /etc/vecextd/config.yaml "$@"
