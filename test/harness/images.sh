@@ -56,6 +56,7 @@ release() {
 
 try_images() {
 	mkdir -p "${engine:?}/mounts"
-	IMAGE_WORK=$engine/mounts PYTHONPATH=$repo/test/e2e/python:$repo/test/e2e/cluster PYTHONDONTWRITEBYTECODE=1 no_proxy='*' \
+	IMAGE_WORK=$engine/mounts PYTHONPATH=$repo/test/e2e/python:$repo/test/e2e/cluster:$repo/test/e2e/schema \
+		PYTHONDONTWRITEBYTECODE=1 no_proxy='*' \
 		adopt "$1" beside_engine "${2:-/usr/bin/python3}" "$scripts/$1.py"
 }
