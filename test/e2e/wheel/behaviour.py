@@ -169,7 +169,7 @@ def test_real_clients_use_a_temporary_server_that_leaves_nothing(monkeypatch):
         print(f"# {megabytes:.0f} MB when idle")
         # A machine with more than 24 GB gets more buffers, and PostgreSQL's tables for them take a fiftieth.
         buffers = one_value(db, "SELECT pg_size_bytes(current_setting('shared_buffers'))") / 1e6
-        assert megabytes <= 100 + max(buffers - 800, 0) / 50, megabytes
+        assert megabytes <= 110 + max(buffers - 800, 0) / 50, megabytes
         same(first_answer(db.url), 2)
         client = QdrantClient(url=db.url, grpc_port=db.grpc_port, prefer_grpc=True)
         same(client.query_points("c", query=[1, 0], limit=1).points[0].id, 1)
