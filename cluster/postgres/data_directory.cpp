@@ -4,6 +4,7 @@
 #include "postgres/data_directory.h"
 
 #include <signal.h>
+#include <spdlog/spdlog.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -20,6 +21,7 @@
 #include <vector>
 
 #include "base/files/small_file.h"
+#include "base/process/bundle.h"
 #include "base/process/named_user.h"
 #include "postgres/disk_reserve.h"
 
@@ -116,6 +118,12 @@ std::map<std::string, std::string> all_settings(const ServerSettings &settings, 
 		{"log_checkpoints", "off"},
 		{"log_min_error_statement", "panic"}, /* statements hold whole vectors */
 	});
+	/* The storage may come from a system with tzdata. Debian's PostgreSQL knows only GMT without. */
+	if (std::error_code error;
+		!process::bundle_directory().empty() && !fs::exists("/usr/share/zoneinfo/Etc/UTC", error)) {
+		spdlog::warn("the time zone is GMT, because the system has no tzdata");
+		all.insert({{"timezone", "GMT"}, {"log_timezone", "GMT"}});
+	}
 	for (const auto &[name, value] : settings.others)
 		all[name] = value;
 	check_connections(settings, all.at("max_connections"));
