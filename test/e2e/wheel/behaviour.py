@@ -300,11 +300,24 @@ def test_an_odd_path_works(folder, name):
 
 
 @pytest.mark.long
-def test_a_deleted_folder_can_be_started_again(storage):
-    vecext.start(storage)
-    shutil.rmtree(storage)
-    with vecext.start(storage) as db:
-        same(first_answer(db.url), 2)
+@pytest.mark.parametrize("fate", ["deleted", "renamed"])
+def test_the_server_of_a_former_folder_makes_way(storage, fate):
+    with Notebook() as notebook:
+        notebook.start(storage)
+        former = server_of(storage)
+        shutil.rmtree(storage) if fate == "deleted" else storage.rename(storage.with_name("old"))
+        with vecext.start(storage) as db:
+            assert not Path(f"/proc/{former}").exists()
+            notebook.run("db.stop()")
+            same(first_answer(db.url), 2)
+            same(command("vecext", "psql", storage, "-XAtc", "SELECT count(*) FROM qdrant.c"), "2")
+
+
+@needs_root
+@pytest.mark.long
+def test_a_storage_opens_without_tzdata(storage):
+    hidden = ("unshare", "--mount", "sh", "-ec", 'mount -t tmpfs none /usr/share/zoneinfo; exec "$@"', "sh")
+    same(command("vecext", "psql", storage, "-XAtc", "SHOW timezone", prefix=hidden), "GMT")
 
 
 def test_a_taken_port_is_named(storage):
@@ -432,9 +445,27 @@ def test_a_plain_vecextd_opens_the_storage_and_hands_it_back(storage, program):
 def test_a_dump_moves_a_table_to_another_folder(folder, storage):
     command("vecext", "psql", storage, "-Xc", "CREATE TABLE t AS SELECT '[1,2]'::vector(2) v")
     same(command("vecext", "pg_dump", storage, "-Fc", "-t", "t", "-f", folder / "dump"), "")
-    same(command("vecext", "pg_restore", folder / "new", "-d", "postgres", folder / "dump"), "")
+    same(command("vecext", "pg_restore", folder / "new", "-d", "postgres", input=(folder / "dump").read_bytes()), "")
     same(command("vecext", "psql", folder / "new", "-XAtc", "TABLE t"), "[1,2]")
     assert "there is no database in" in command("vecext", "pg_dump", folder / "typo")
+
+
+@pytest.mark.long
+def test_a_whole_dump_replaces_the_database_and_is_never_mixed_in(folder, storage):
+    dump, other = folder / "dump", folder / "other"
+    same(command("vecext", "pg_dump", storage, "-Fc", "-f", dump), "")
+    with vecext.start(other) as db:
+        call(db.url, "PUT", "/collections/d", {"vectors": {"size": 2, "distance": "Dot"}})
+        assert "Stop it before a restore" in command("vecext", "restore", other, dump)
+    for source in ([dump], []):
+        assert "would mix" in command("vecext", "pg_restore", other, "-d", "postgres", *source, input=dump.read_bytes())
+    (folder / "cut").write_bytes(dump.read_bytes()[:-40])
+    assert "nothing was restored" in command("vecext", "restore", other, folder / "cut")
+    assert (text := command("vecext", "restore", other, dump)).startswith("Restored."), text
+    with vecext.start(other) as db:
+        same(call(db.url, "GET", "/collections"), {"collections": [{"name": "c"}]})
+        same(nearest(db.url), 2)
+        call(db.url, "PUT", "/collections/e", {"vectors": {"size": 2, "distance": "Dot"}})
 
 
 def test_pytest_finds_the_fixtures(folder):

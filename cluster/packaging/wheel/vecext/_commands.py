@@ -10,7 +10,7 @@ import sys
 from pathlib import Path
 from typing import NoReturn
 
-from . import _programs
+from . import _programs, _restore
 from ._server import begin, start
 from ._storage import StartError, addresses_in
 
@@ -33,13 +33,17 @@ def vecext() -> NoReturn:
         description="Runs a client of PostgreSQL on a storage folder. If no server runs there, it starts one "
         "for that time, with the API key in VECEXT_API_KEY if that is set.",
     )
-    parser.add_argument("program", choices=("psql", "pg_dump", "pg_restore"))
+    parser.add_argument("program", choices=("psql", "pg_dump", "pg_restore", "restore"))
     parser.add_argument("folder", help="the storage, as given to vecext.start()")
-    parser.add_argument("arguments", nargs=argparse.REMAINDER, help="for the program")
+    parser.add_argument("arguments", nargs=argparse.REMAINDER, help="for the program; restore takes a dump")
     given = parser.parse_args()
     if given.program == "pg_dump" and not Path(given.folder, "postgres").exists():
         parser.error(f"there is no database in {given.folder}")
+    if given.program == "restore" and len(given.arguments) != 1:
+        parser.error("restore takes a folder and a dump")
     try:
+        if given.program == "restore":
+            sys.exit(_replace_database(given.folder, given.arguments[0]))
         sys.exit(_run_client(given.program, given.folder, given.arguments))
     except (StartError, ValueError) as error:
         sys.exit(f"vecext: {error}")
@@ -47,8 +51,8 @@ def vecext() -> NoReturn:
         sys.exit(128 + signal.SIGINT)
 
 
-def _run_client(program: str, path: str, arguments: list[str]) -> int:
-    folder = begin(path).folder
+def _client_environment(folder: Path) -> dict[str, str]:
+    """Starts the folder's server if none runs."""
     if not addresses_in(folder):
         start(folder, api_key=os.environ.get("VECEXT_API_KEY") or None)
     addresses = addresses_in(folder) or {}
@@ -60,6 +64,25 @@ def _run_client(program: str, path: str, arguments: list[str]) -> int:
     environment.update(
         PGHOST=addresses["sql_host"], PGPORT=str(addresses["sql_port"]), PGUSER="postgres", PGDATABASE="postgres"
     )
+    return environment
+
+
+def _replace_database(path: str, dump: str) -> int:
+    folder = begin(path).folder
+    if other := addresses_in(folder):
+        raise StartError(f"process {other['pid']} serves {folder}. Stop it before a restore")
+    try:
+        _restore.replace_database(dump, _client_environment(folder))
+    except subprocess.CalledProcessError:
+        print("vecext: nothing was restored", file=sys.stderr)
+        return 1
+    print("Restored. The old data is in the database spare, until you run DROP DATABASE spare.")
+    return 0
+
+
+def _run_client(program: str, path: str, arguments: list[str]) -> int:
+    source = _restore.checked_input(arguments) if program == "pg_restore" else None
+    environment = _client_environment(begin(path).folder)
     signal.signal(signal.SIGINT, lambda *_: None)  # Ctrl-C cancels psql's query, and psql goes on
-    status = subprocess.call([_programs.client(program), *arguments], env=environment)
+    status = subprocess.call([_programs.client(program), *arguments], stdin=source, env=environment)
     return status if status >= 0 else 128 - status

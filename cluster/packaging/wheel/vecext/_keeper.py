@@ -1,6 +1,6 @@
 """A process that runs vecextd in the working directory until its last user has gone (see _storage.py).
 
-usage: _keeper.py KEEPER_DESCRIPTOR USERS_DESCRIPTOR VECEXTD keep|remove
+usage: _keeper.py KEEPER_DESCRIPTOR USERS_DESCRIPTOR VECEXTD keep|remove FOLDER
 
 It imports little, because it stays in memory.
 """
@@ -58,10 +58,9 @@ def keep(program: str, users: int) -> None:
                 running.clear()
 
 
-def main(keeper: str, users: str, program: str, at_end: str) -> None:
+def main(keeper: str, users: str, program: str, at_end: str, folder: str) -> None:
     if os.fork():  # the caller has no child to wait for then
         return
-    folder = os.getcwd()
     keep(program, int(users))
     os.ftruncate(int(keeper), 0)
     if at_end == "remove":

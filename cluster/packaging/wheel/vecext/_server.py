@@ -121,9 +121,6 @@ def begin(path: str | os.PathLike[str]) -> Use:
     # PostgreSQL stores the socket's path as text. Python marks the bytes that are not UTF-8 as surrogates.
     if not text or re.search(r"[\r\n\udc80-\udcff]", os.fsencode(folder).decode(errors="surrogateescape")):
         raise ValueError(f"path must be UTF-8, not empty, and without a line break: {text!r}")
-    # The server of a deleted folder would get in the way of the new one.
-    for former in [use for use in list(_uses) if use.folder == folder and use.is_deleted()]:
-        _end(former)
     try:
         folder.mkdir(parents=True, exist_ok=True)
         use = Use(folder)

@@ -9,10 +9,12 @@ The kernel releases a flock(2) however its holder ends, so three locked files ar
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import hashlib
 import json
 import os
+import signal
 import subprocess
 import sys
 import threading
@@ -22,6 +24,7 @@ from pathlib import Path
 from typing import Any
 
 LOG = "vecextd.log"
+_KEEPER = Path(__file__).with_name("_keeper.py")
 _POLL_SECONDS = 0.02
 
 # A fork during a launch would inherit the keeper's lock, and the server would seem to run forever.
@@ -65,6 +68,30 @@ def addresses_in(folder: Path) -> dict[str, Any] | None:
         return None
 
 
+def _keeps_former_folder(process: Path, folder: Path) -> bool:
+    """Whether it is a keeper that started under this path, in a folder that has since been moved or deleted."""
+    try:
+        arguments = os.fsdecode((process / "cmdline").read_bytes()).split("\0")[3:-1]
+        return (
+            bool(arguments)
+            and (Path(arguments[0]).name, arguments[-1]) == (_KEEPER.name, str(folder))
+            and Path(f"{process}/root{folder}").samefile(folder)  # it may have other mounts
+            and not (process / "cwd").samefile(folder)
+        )
+    except OSError:
+        return False
+
+
+def _stop_former_server(folder: Path) -> None:
+    """It knows its socket and other files by their paths, and so would remove those of the new server."""
+    for process in Path("/proc").glob("[0-9]*"):
+        if _keeps_former_folder(process, folder):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(int(process.name), signal.SIGTERM)
+            while _keeps_former_folder(process, folder):
+                time.sleep(_POLL_SECONDS)
+
+
 class Use:
     """Keeps the folder's server running until leave(), or until this process and its forks have ended."""
 
@@ -81,9 +108,6 @@ class Use:
         except BaseException:
             self._close()
             raise
-
-    def is_deleted(self) -> bool:
-        return bool(self._files) and os.fstat(self._held).st_nlink == 0
 
     def serve(
         self, keeper_arguments: Sequence[str], environment: Mapping[str, str], options: Mapping[str, object]
@@ -119,12 +143,12 @@ class Use:
                     f"{self.folder} is in use by process {other['pid']}, a vecextd that vecext.start() did not start. "
                     f"Connect to {other['url']}, or stop it."
                 )
+            _stop_former_server(self.folder)
             os.ftruncate(keeper, 0)
             os.write(keeper, json.dumps(digests).encode())
             log = _open(self.folder / LOG, os.O_RDWR | os.O_TRUNC | os.O_APPEND)
-            script = str(Path(__file__).with_name("_keeper.py"))
             subprocess.run(
-                [sys.executable, "-I", "-S", script, str(keeper), str(users), *arguments],
+                [sys.executable, "-I", "-S", _KEEPER, str(keeper), str(users), *arguments, self.folder],
                 cwd=self.folder,
                 env=environment,
                 stdin=subprocess.DEVNULL,
