@@ -11,9 +11,21 @@ CREATE FUNCTION inverted_multivec_ip_traits(internal) RETURNS internal
 	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
 CREATE FUNCTION inverted_multivec_cosine_traits(internal) RETURNS internal
 	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
+CREATE FUNCTION inverted_vector_l2_traits(internal) RETURNS internal
+	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
+CREATE FUNCTION inverted_vector_ip_traits(internal) RETURNS internal
+	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
+CREATE FUNCTION inverted_vector_cosine_traits(internal) RETURNS internal
+	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
+CREATE FUNCTION inverted_halfvec_l2_traits(internal) RETURNS internal
+	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
+CREATE FUNCTION inverted_halfvec_ip_traits(internal) RETURNS internal
+	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
+CREATE FUNCTION inverted_halfvec_cosine_traits(internal) RETURNS internal
+	AS 'MODULE_PATHNAME' LANGUAGE C IMMUTABLE PARALLEL SAFE;
 
 CREATE ACCESS METHOD inverted TYPE INDEX HANDLER invertedhandler;
-COMMENT ON ACCESS METHOD inverted IS 'inverted index access method for sparse vectors, multivectors and texts';
+COMMENT ON ACCESS METHOD inverted IS 'inverted index access method for dense and sparse vectors, multivectors and texts';
 
 CREATE OPERATOR CLASS sparsevec_ip_ops DEFAULT FOR TYPE sparsevec USING inverted AS
 	OPERATOR 1 <#> (sparsevec, sparsevec) FOR ORDER BY float_ops,
@@ -30,6 +42,30 @@ CREATE OPERATOR CLASS multivec_ip_ops DEFAULT FOR TYPE multivec USING inverted A
 CREATE OPERATOR CLASS multivec_cosine_ops FOR TYPE multivec USING inverted AS
 	OPERATOR 1 <=> (multivec, multivec) FOR ORDER BY float_ops,
 	FUNCTION 1 inverted_multivec_cosine_traits(internal);
+
+CREATE OPERATOR CLASS vector_l2_ops FOR TYPE vector USING inverted AS
+	OPERATOR 1 <-> (vector, vector) FOR ORDER BY float_ops,
+	FUNCTION 1 inverted_vector_l2_traits(internal);
+
+CREATE OPERATOR CLASS vector_ip_ops FOR TYPE vector USING inverted AS
+	OPERATOR 1 <#> (vector, vector) FOR ORDER BY float_ops,
+	FUNCTION 1 inverted_vector_ip_traits(internal);
+
+CREATE OPERATOR CLASS vector_cosine_ops FOR TYPE vector USING inverted AS
+	OPERATOR 1 <=> (vector, vector) FOR ORDER BY float_ops,
+	FUNCTION 1 inverted_vector_cosine_traits(internal);
+
+CREATE OPERATOR CLASS halfvec_l2_ops FOR TYPE halfvec USING inverted AS
+	OPERATOR 1 <-> (halfvec, halfvec) FOR ORDER BY float_ops,
+	FUNCTION 1 inverted_halfvec_l2_traits(internal);
+
+CREATE OPERATOR CLASS halfvec_ip_ops FOR TYPE halfvec USING inverted AS
+	OPERATOR 1 <#> (halfvec, halfvec) FOR ORDER BY float_ops,
+	FUNCTION 1 inverted_halfvec_ip_traits(internal);
+
+CREATE OPERATOR CLASS halfvec_cosine_ops FOR TYPE halfvec USING inverted AS
+	OPERATOR 1 <=> (halfvec, halfvec) FOR ORDER BY float_ops,
+	FUNCTION 1 inverted_halfvec_cosine_traits(internal);
 
 CREATE FUNCTION inverted_merge(index regclass, all_segments boolean DEFAULT false) RETURNS bigint
 	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;

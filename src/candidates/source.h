@@ -22,6 +22,8 @@ struct SearchStats {
 	uint64 nodes_visited; /* of a graph */
 	uint64 postings;
 	uint64 centroid_sets; /* multivectors that were ranked by their centroids */
+	uint64 lists;         /* of dense vectors */
+	uint64 fine_codes;    /* that were read after their 1-bit codes */
 	uint64 codes;         /* distances that were estimated */
 	uint64 distances;     /* distances that were computed from vectors */
 	uint64 rescored;      /* rows that were found by codes and then measured */

@@ -120,7 +120,7 @@ list(FILTER apart INCLUDE REGEX "[/_](avx2|avx512|neon|neon_dot|portable|link)\\
 list(REMOVE_ITEM VECEXT_CORE_SOURCES ${apart})
 # The inverted index and the batch build share few headers with the rest, so they form a group of their own.
 set(postings ${VECEXT_CORE_SOURCES})
-list(FILTER postings INCLUDE REGEX "/core/(postings|multivector|batch)/[^/]*$")
+list(FILTER postings INCLUDE REGEX "/core/(postings|multivector|ivf|batch)/[^/]*$")
 list(REMOVE_ITEM VECEXT_CORE_SOURCES ${postings})
 include(${repo}/cmake/unity.cmake)
 add_library(vecext_core STATIC ${apart} platform/${VECEXT_PLATFORM}.cpp stemmer/${stemmer}.cpp)

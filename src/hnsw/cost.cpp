@@ -37,6 +37,7 @@ extern "C" {
 
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
+#include "pages/heap_values.h"
 #include "types/vecquery.h"
 
 namespace vecext::hnsw {
@@ -243,17 +244,11 @@ ScanCosts scan_costs(PlannerInfo *root, const IndexOptInfo *info, const IndexSha
 }
 
 /* What a plan that sorts spends on the distance of a row, beyond the one operator
- * that PostgreSQL counts. (Operators with a vecquery have costs of their own.) A row is narrower than its vector when that lies in
- * TOAST. */
+ * that PostgreSQL counts. (Operators with a vecquery have costs of their own.) */
 Cost uncounted_row_cost(const IndexOptInfo *info, const IndexShape &shape)
 {
-	constexpr double kToastDescent = 3, kToastChunkBytes = 1996;
 	const Cost arithmetic = shape.examples == 1 ? distance_cost(shape) - cpu_operator_cost : 0;
-	const double row_bytes = static_cast<double>(info->rel->pages) * BLCKSZ / std::max(info->rel->tuples, 1.0);
-	if (row_bytes >= shape.value_bytes)
-		return arithmetic;
-	return arithmetic + shape.value_bytes / BLCKSZ * seq_page_cost + kToastDescent * cached_page_cost() +
-		   shape.value_bytes / kToastChunkBytes * cpu_tuple_cost;
+	return arithmetic + pages::detoasting_cost(info->rel, shape.value_bytes);
 }
 
 /* The alternatives compute a distance for each row that passes the filters. The

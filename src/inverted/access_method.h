@@ -29,6 +29,10 @@ IndexBulkDeleteResult *inverted_bulk_delete(IndexVacuumInfo *info, IndexBulkDele
 											IndexBulkDeleteCallback callback, void *callback_state);
 IndexBulkDeleteResult *inverted_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDeleteResult *stats);
 
+/* placed_pages.cpp */
+pages::PlacedBlocks list_placed_blocks(Relation index);
+bool is_placed_page(Page page, uint64 filter);
+
 /* merge_calls.cpp */
 bool merge_in_background(Relation index);
 

@@ -3,6 +3,8 @@
  *
  * Rows are gathered in maintenance_work_mem. Whenever that is full, they go to a temporary file as a
  * segment of their own. These parts are merged at the end, in several passes if memory is short.
+ *
+ * Dense vectors have a builder that needs no parts. A table of them gets a new segment whenever one is full.
  */
 #include "inverted/access_method.h"
 
@@ -15,6 +17,7 @@ extern "C" {
 #include "inverted/pages/index_entries.h"
 #include "inverted/write/append.h"
 #include "inverted/write/bulk_writer.h"
+#include "inverted/write/dense_builder.h"
 #include "inverted/write/scratch_pages.h"
 #include "inverted/write/segment_builder.h"
 #include "pages/opclass_guard.h"
@@ -53,6 +56,8 @@ void write_empty_index(Relation index, ForkNumber fork)
 	meta.blocks = kChainStart.block + 1;
 	meta.next_number = kFirstSegment + 1;
 	meta.head = meta.tail = meta.retired_head = kChainStart;
+	if (is_dense(meta.kind()))
+		meta.dimensions = Max(TupleDescAttr(RelationGetDescr(index), 0)->atttypmod, kNoDimensions);
 	if (is_text(meta.kind())) {
 		const filter::TextOptions &tokens = types::token_options(text_parameters(index));
 		meta.feature_flags |= kVocabularyFeature | (tokens.phrase_matching ? kPairsFeature : 0);
@@ -70,6 +75,15 @@ void write_empty_index(Relation index, ForkNumber fork)
 	add_first_page(index, fork, page.data);
 }
 
+void add_built_segment(Relation index, MetaPage &meta, const Segment &segment, int64 dimensions)
+{
+	meta.dimensions = dimensions;
+	meta.blocks = RelationGetNumberOfBlocks(index);
+	meta.next_number = Max(meta.next_number, segment.number + 1);
+	if (segment.documents > 0)
+		meta.segments.entries[meta.segments.count++] = segment;
+}
+
 class TableIndexer {
 public:
 	explicit TableIndexer(Relation index) : index_(index), traits_(opclass_traits(index)), maker_(index)
@@ -79,8 +93,6 @@ public:
 		parts_.init(pg::context_arena(CurrentMemoryContext), 0);
 		begin_part();
 	}
-
-	int64 dimensions() const { return dimensions_; }
 
 	void add(postings::Row row, Datum datum, bool is_null)
 	{
@@ -93,6 +105,17 @@ public:
 		pgstat_progress_update_param(PROGRESS_CREATEIDX_TUPLES_DONE, ++rows_);
 	}
 
+	/* Returns the number of entries. */
+	int64 finish()
+	{
+		BulkWriter writer(index_, kFirstSegment);
+		const Segment segment = write(writer);
+		writer.finish();
+		change_meta(index_, [&](MetaPage &meta) { add_built_segment(index_, meta, segment, dimensions_); });
+		return segment.documents;
+	}
+
+private:
 	Segment write(postings::PageWriter &writer)
 	{
 		if (parts_.empty())
@@ -106,7 +129,6 @@ public:
 		return segment;
 	}
 
-private:
 	void add_entry(postings::Row row, const IndexedValue &value)
 	{
 		if (builder_->is_full()) {
@@ -165,23 +187,84 @@ private:
 	int64 rows_ = 0;
 };
 
-void index_table_row(Relation, ItemPointer tid, Datum *values, bool *isnull, bool, void *indexer)
-{
-	static_cast<TableIndexer *>(indexer)->add(storable_row(*tid), values[0], isnull[0]);
-}
+class DenseIndexer {
+public:
+	explicit DenseIndexer(Relation index)
+		: index_(index), maker_(index), dimensions_(read_meta(index).dimensions),
+		  work_context_(AllocSetContextCreate(CurrentMemoryContext, "inverted build work", ALLOCSET_DEFAULT_SIZES)),
+		  row_context_(AllocSetContextCreate(CurrentMemoryContext, "inverted build row", ALLOCSET_DEFAULT_SIZES))
+	{
+		begin_segment();
+	}
 
-uint32 write_first_segment(Relation index, TableIndexer &indexer)
+	/* The last segments take all rows that are left, so that flushes find free slots. */
+	void add(postings::Row row, Datum datum, bool is_null)
+	{
+		MemoryContext caller = MemoryContextSwitchTo(row_context_);
+		const IndexedValue value = maker_.entries_of(row, datum, is_null)[0];
+		check_fits_dimensions(index_, dimensions_, value);
+		dimensions_ = dimensions_with(dimensions_, value);
+		MemoryContextSwitchTo(work_context_);
+		if (builder_->is_full() && number_ < kMaxSegments * 3 / 4) {
+			write_segment();
+			begin_segment();
+		}
+		builder_->add(row, value, is_null);
+		MemoryContextSwitchTo(caller);
+		MemoryContextReset(row_context_);
+		pgstat_progress_update_param(PROGRESS_CREATEIDX_TUPLES_DONE, ++rows_);
+	}
+
+	int64 finish()
+	{
+		MemoryContext caller = MemoryContextSwitchTo(work_context_);
+		builder_->give_back_few_vectors(
+			[&](postings::Row row, const IndexedValue &value) { append_row(index_, row, value); });
+		write_segment();
+		MemoryContextSwitchTo(caller);
+		return rows_;
+	}
+
+private:
+	void begin_segment()
+	{
+		MemoryContextReset(work_context_);
+		MemoryContext caller = MemoryContextSwitchTo(work_context_);
+		builder_ = new (palloc(sizeof(DenseBuilder))) DenseBuilder(index_, read_meta(index_));
+		MemoryContextSwitchTo(caller);
+		number_++;
+	}
+
+	void write_segment()
+	{
+		BulkWriter writer(index_, number_);
+		const Segment segment = builder_->write(writer, number_);
+		writer.finish();
+		change_meta(index_, [&](MetaPage &meta) {
+			add_built_segment(index_, meta, segment, dimensions_);
+			builder_->publish_centre(meta);
+		});
+	}
+
+	Relation index_;
+	EntryMaker maker_;
+	int64 dimensions_;
+	MemoryContext work_context_, row_context_;
+	DenseBuilder *builder_ = nullptr;
+	uint64 number_ = kFirstSegment - 1; /* of the builder's segment */
+	int64 rows_ = 0;
+};
+
+template <class Indexer> IndexBuildResult index_table(Relation heap, Relation index, IndexInfo *index_info)
 {
-	BulkWriter writer(index, kFirstSegment);
-	const Segment segment = indexer.write(writer);
-	writer.finish();
-	change_meta(index, [&](MetaPage &meta) {
-		meta.dimensions = indexer.dimensions();
-		meta.blocks = RelationGetNumberOfBlocks(index);
-		if (segment.documents > 0)
-			meta.segments.entries[meta.segments.count++] = segment;
-	});
-	return segment.documents;
+	const auto add_row = [](Relation, ItemPointer tid, Datum *values, bool *isnull, bool, void *state) {
+		static_cast<Indexer *>(state)->add(storable_row(*tid), values[0], isnull[0]);
+	};
+	Indexer indexer(index);
+	pgstat_progress_update_param(PROGRESS_CREATEIDX_SUBPHASE, kLoadingPhase);
+	const double rows = table_index_build_scan(heap, index, index_info, false, true, add_row, &indexer, nullptr);
+	pgstat_progress_update_param(PROGRESS_CREATEIDX_SUBPHASE, kWritingPhase);
+	return {rows, static_cast<double>(indexer.finish())};
 }
 
 } /* namespace */
@@ -200,12 +283,8 @@ IndexBuildResult *inverted_build(Relation heap, Relation index, IndexInfo *index
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted build", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
 	write_empty_index(index, MAIN_FORKNUM);
-	TableIndexer indexer(index);
-	pgstat_progress_update_param(PROGRESS_CREATEIDX_SUBPHASE, kLoadingPhase);
-	result->heap_tuples =
-		table_index_build_scan(heap, index, index_info, false, true, index_table_row, &indexer, nullptr);
-	pgstat_progress_update_param(PROGRESS_CREATEIDX_SUBPHASE, kWritingPhase);
-	result->index_tuples = write_first_segment(index, indexer);
+	*result = is_dense(opclass_traits(index).kind) ? index_table<DenseIndexer>(heap, index, index_info)
+												   : index_table<TableIndexer>(heap, index, index_info);
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);
 	return result;

@@ -10,7 +10,8 @@
 
 namespace vecext::inverted {
 
-const pages::IndexMethod kMethod = {"inverted", inverted_build, merge_in_background};
+const pages::IndexMethod kMethod = {"inverted", inverted_build, merge_in_background, list_placed_blocks,
+									is_placed_page};
 
 namespace {
 

@@ -26,9 +26,10 @@ void merge_and_unlock(Relation index)
 {
 	flush_pending(index);
 	if (pages::is_ours_alone(index) || read_meta(index).segments.count >= kNeglectedSegments)
-		compact_segments(index, CompactionGoal::kBalance);
+		compact_segments(index, CompactionGoal::kKeepPace);
 	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
-	if (choose_for_compaction(read_meta(index).segments, CompactionGoal::kBalance).count > 0)
+	if (const MetaPage meta = read_meta(index);
+		choose_for_compaction(meta.segments, CompactionGoal::kKeepPace, meta.kind()).count > 0)
 		pages::ask_for_merge(index);
 }
 
@@ -48,9 +49,9 @@ void wait_for_flush(Relation index, uint64 cap)
 	merge_and_unlock(index);
 }
 
-void limit_backlog(Relation index, uint64 before, uint64 after)
+void limit_backlog(Relation index, const BacklogChange &change)
 {
-	const uint64 limit = option_pending_limit(index);
+	const uint64 before = change.before.size(), after = change.after.size(), limit = pending_limit(index, change.after);
 	if (after < limit)
 		return;
 	const uint64 cap = pages::is_ours_alone(index) ? limit : limit * kBacklogCapFactor;
@@ -71,8 +72,7 @@ bool inverted_insert(Relation index, Datum *values, bool *isnull, ItemPointer he
 	MemoryContext caller = MemoryContextSwitchTo(context);
 	for (const IndexedValue &value : EntryMaker(index).entries_of(row_of(*heap_tid), values[0], isnull[0])) {
 		CHECK_FOR_INTERRUPTS();
-		const BacklogChange backlog = append_row(index, storable_row(*heap_tid), value);
-		limit_backlog(index, backlog.before.size(), backlog.after.size());
+		limit_backlog(index, append_row(index, storable_row(*heap_tid), value));
 	}
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);

@@ -38,7 +38,7 @@ void give_way(Relation /*index*/)
 bool is_flush_due(Relation index)
 {
 	const Backlog backlog = read_backlog(index);
-	return backlog.rows > 0 && backlog.size() >= option_pending_limit(index) / 2;
+	return backlog.rows > 0 && backlog.size() >= pending_limit(index, backlog) / 2;
 }
 
 } /* namespace */
@@ -52,7 +52,7 @@ bool merge_in_background(Relation index)
 		flush_pending(index);
 	/* The snapshot that is left from opening the index would hold back VACUUM. */
 	InvalidateCatalogSnapshot();
-	compact_segments(index, CompactionGoal::kBalance, give_way);
+	compact_segments(index, CompactionGoal::kKeepPace, give_way);
 	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
 	return is_flush_due(index) && pages::has_room_to_merge();
 }

@@ -9,6 +9,7 @@ extern "C" {
 #include "catalog/index.h"
 #include "executor/executor.h"
 #include "optimizer/optimizer.h"
+#include "optimizer/optimizer.h"
 }
 
 #include "pg/read_ahead.h"
@@ -53,6 +54,15 @@ void close_heap_values(HeapValues *values)
 	values->rows.close();
 	FreeExecutorState(values->estate);
 	pfree(values);
+}
+
+Cost detoasting_cost(const RelOptInfo *table, double value_bytes)
+{
+	constexpr double kDescentOperators = 30, kChunkBytes = 1996;
+	if (static_cast<double>(table->pages) * BLCKSZ / Max(table->tuples, 1.0) >= value_bytes)
+		return 0;
+	return value_bytes / BLCKSZ * seq_page_cost + kDescentOperators * cpu_operator_cost +
+		   value_bytes / kChunkBytes * cpu_tuple_cost;
 }
 
 MemoryContext heap_value_context(HeapValues *values)

@@ -40,6 +40,10 @@ bool fetch_heap_value(HeapValues *values, ItemPointerData tid, Datum *datum);
 constexpr uint32 kMostRowsAhead = 64;
 void read_rows_ahead(HeapValues *values, std::span<const ItemPointerData> tids);
 
+/* For the planner, which does not count it: the cost of reading a value of so many bytes from TOAST. It is 0 if the
+ * table's rows are wide enough to hold such values. */
+Cost detoasting_cost(const RelOptInfo *table, double value_bytes);
+
 /* Memory for what is made of such a value. */
 MemoryContext heap_value_context(HeapValues *values);
 

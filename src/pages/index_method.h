@@ -11,11 +11,24 @@ extern "C" {
 
 namespace vecext::pages {
 
+/* The part of an index that the option `placement` loads. */
+struct PlacedBlocks {
+	const BlockNumber *blocks; /* ascending; null for the first `count` blocks of the file */
+	BlockNumber count;
+	uint64 filter; /* for IndexMethod::is_placed(); 0 if all pages count */
+
+	BlockNumber operator[](BlockNumber i) const { return blocks != nullptr ? blocks[i] : i; }
+};
+
 struct IndexMethod {
 	const char *name;       /* follows "an" in messages */
 	ambuild_function build; /* identifies its indexes, whatever the catalog calls the method */
 	/* One transaction of the worker, which holds kWorkerLock. True when there is more to do. */
 	bool (*merge_in_background)(Relation index);
+	/* Both are null if all pages are placed. The first allocates in the current context. The second looks at a page
+	 * without a lock, so its answer is a hint. */
+	PlacedBlocks (*placed_blocks)(Relation index) = nullptr;
+	bool (*is_placed)(Page page, uint64 filter) = nullptr;
 };
 
 inline bool is_index_of(Relation relation, const IndexMethod &method)

@@ -117,11 +117,12 @@ void set_load_state(Oid index, LoadState state)
 
 /* ---- one index ---- */
 
-/* Blocks from `next` to `pinned` are pinned. Those from `first_cached` to `end` are cached. */
+/* Of `blocks`, those from `next` to `pinned` are pinned. Those from `first_cached` to `end` are cached. */
 struct Load {
 	PlacedFile placed;
 	bool has_begun;
 	BlockNumber next, pinned, first_cached, end;
+	PlacedBlocks blocks = {};
 };
 
 BlockNumber within_room(BlockNumber wanted, int64 room)
@@ -145,7 +146,10 @@ void report_misfit(Relation index, const PlacedFile &placed)
 /* Gives the index the room that others leave, and finds out what is still to be read. */
 void begin_load(Relation index, Load *load)
 {
-	const BlockNumber blocks = RelationGetNumberOfBlocks(index);
+	MemoryContext transaction = MemoryContextSwitchTo(TopMemoryContext);
+	load->blocks = placed_blocks_of(index);
+	MemoryContextSwitchTo(transaction);
+	const BlockNumber blocks = load->blocks.count;
 	PlacedFile before = {}, after = {};
 	change_placed_files([&](PlacedFiles &list) {
 		PlacedFile *placed = list.find(load->placed.index);
@@ -160,6 +164,8 @@ void begin_load(Relation index, Load *load)
 		}
 		placed->blocks = blocks;
 		placed->pinned = placed->placement == Placement::kPinned ? within_room(blocks, pinned_room) : 0;
+		placed->pinned_end = placed->pinned > 0 ? load->blocks[placed->pinned - 1] + 1 : 0;
+		placed->filter = load->blocks.filter;
 		placed->cached = Max(placed->pinned, within_room(blocks, cached_room));
 		if (before.state != LoadState::kLoaded || placed->pinned > before.pinned || placed->cached > before.cached)
 			placed->state = LoadState::kLoading;
@@ -200,8 +206,12 @@ bool load_step(Relation index, Load *load)
 	const BlockNumber limit = pins ? load->pinned : load->end;
 	if (first >= limit)
 		return false;
-	load->next = first + Min(kBlocksPerStep, limit - first);
-	(pins ? pin_blocks : cache_blocks)(index, first, load->next);
+	const BlockNumber start = load->blocks[first];
+	BlockNumber count = 1;
+	while (count < Min(kBlocksPerStep, limit - first) && load->blocks[first + count] == start + count)
+		count++;
+	load->next = first + count;
+	(pins ? pin_blocks : cache_blocks)(index, start, start + count);
 	return true;
 }
 

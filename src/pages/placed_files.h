@@ -48,9 +48,11 @@ struct PlacedFile {
 	Oid index;
 	Placement placement;
 	LoadState state;
-	BlockNumber blocks; /* of the file, when the loader last looked */
-	BlockNumber pinned; /* so many of its first blocks are kept in shared buffers */
-	BlockNumber cached; /* so many were loaded, the pinned ones included */
+	BlockNumber blocks;         /* that are to be placed, when the loader last looked */
+	BlockNumber pinned;         /* so many of the first are kept in shared buffers */
+	BlockNumber cached;         /* so many were loaded, the pinned ones included */
+	BlockNumber pinned_end = 0; /* the pinned ones lie below it */
+	uint64 filter = 0;          /* see PlacedBlocks */
 
 	bool fits() const { return (placement == Placement::kPinned ? pinned : cached) == blocks; }
 };

@@ -128,6 +128,22 @@ bool has_placement(const IndexAmRoutine *routine)
 	return routine->ambuild == placed_methods[0]->build || routine->ambuild == placed_methods[1]->build;
 }
 
+PlacedBlocks placed_blocks_of(Relation index)
+{
+	for (const IndexMethod *method : placed_methods)
+		if (is_index_of(index, *method) && method->placed_blocks != nullptr)
+			return method->placed_blocks(index);
+	return {nullptr, RelationGetNumberOfBlocks(index), 0};
+}
+
+bool is_placed_page(Page page, uint64 filter)
+{
+	for (const IndexMethod *method : placed_methods)
+		if (filter != 0 && method->is_placed != nullptr)
+			return method->is_placed(page, filter);
+	return true;
+}
+
 Placement placement_of(Relation relation)
 {
 	if (relation->rd_rel->relkind != RELKIND_INDEX || relation->rd_options == nullptr ||

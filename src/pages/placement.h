@@ -38,6 +38,11 @@ BlockNumber pinned_room_by_setting();
 /* Whether the indexes of an access method have the option. */
 bool has_placement(const IndexAmRoutine *routine);
 
+/* In the current memory context. */
+PlacedBlocks placed_blocks_of(Relation index);
+/* Whether a page of an index is likely to be among the placed blocks that have this filter. It needs no lock. */
+bool is_placed_page(Page page, uint64 filter);
+
 /* kCold for any other relation than a permanent or unlogged index of ours. */
 Placement placement_of(Relation relation);
 

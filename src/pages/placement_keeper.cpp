@@ -74,6 +74,8 @@ struct PinnedFile {
 	pg::RelationFile file;
 	BlockNumber blocks, found;
 	bool was_loaded;
+	BlockNumber end = 0;
+	uint64 filter = 0;
 };
 
 bool is_before(const PinnedFile &a, const PinnedFile &b)
@@ -95,7 +97,8 @@ std::span<PinnedFile> sorted_pinned_files()
 	change_placed_files([&](PlacedFiles &list) {
 		for (const PlacedFile &placed : list.all())
 			if (placed.pinned > 0)
-				files[count++] = {placed.file, placed.pinned, 0, placed.state == LoadState::kLoaded};
+				files[count++] = {placed.file,       placed.pinned, 0, placed.state == LoadState::kLoaded,
+								  placed.pinned_end, placed.filter};
 	});
 	std::sort(files, files + count, is_before);
 	return {files, count};
@@ -108,7 +111,7 @@ void refresh_pinned_pages()
 	for (Buffer buffer = 1; buffer <= NBuffers && !files.empty(); buffer++) {
 		const pg::FilePage page = pg::page_in_buffer(buffer);
 		PinnedFile *pinned = page.fork == MAIN_FORKNUM ? find_pinned(files, page.file) : nullptr;
-		if (pinned != nullptr && page.block < pinned->blocks) {
+		if (pinned != nullptr && page.block < pinned->end && is_placed_page(BufferGetPage(buffer), pinned->filter)) {
 			pg::evict_last(buffer, page);
 			pinned->found++;
 		}
@@ -156,6 +159,8 @@ void follow_pinned_memory()
 			const BlockNumber kept = Min(placed.pinned, left);
 			released += placed.pinned - kept;
 			left -= kept;
+			if (kept < placed.pinned) /* the visit makes it exact */
+				placed.pinned_end = uint64{placed.pinned_end} * kept / placed.pinned;
 			placed.pinned = kept;
 			if (placed.placement == Placement::kPinned)
 				databases = list_append_unique_oid(databases, placed.file.database);

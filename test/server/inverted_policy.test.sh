@@ -12,4 +12,8 @@ at_most "$segments" 14 "segments are no more than the binary logarithm of the fl
 at_most "$writes" 14 "nor are the writes of a row"
 like "$("$tap_work/policy" neglected)" '^32 ' "without compactions, the slots fill but never overflow"
 like "$("$tap_work/policy" claimed)" '^32 ' "flushes find room beside the largest compaction"
+read -r segments writes < <("$tap_work/policy" compacting dense)
+at_most "$segments" 20 "41 million dense vectors need few segments"
+at_most "$writes" 8 "and fewer writes"
+like "$("$tap_work/policy" neglected dense)" '^32 ' "their slots never overflow either"
 done_testing

@@ -14,6 +14,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 
 #include "vecext/status.h"
 
@@ -39,6 +40,7 @@ enum class PageKind : uint16_t {
 	kCodes = 9,
 	kCentroids = 10,
 	kWords = 11, /* the vocabulary of texts */
+	kLists = 12, /* of dense vectors, whose segments also have kHeader, kCodes and kCentroids */
 };
 
 class PageReader {
@@ -51,6 +53,10 @@ public:
 	virtual void release() = 0;
 	/* Announces a read at this offset of the content. It must not wait. The block can be any number. */
 	virtual void prefetch(Block, size_t) noexcept {}
+	/* Whether pages are likely to come from a disk. If so, read_ahead() may get those that will be read next. They
+	 * can be any numbers, and it may reorder them. */
+	virtual bool waits_for_disk() { return false; }
+	virtual void read_ahead(std::span<Block>) {}
 
 protected:
 	~PageReader() = default;

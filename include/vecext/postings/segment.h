@@ -15,9 +15,9 @@ namespace vecext::postings {
 
 inline constexpr uint32_t kMaxDocuments = uint32_t{1} << 31;
 
-/* The distance is minus the inner product, one minus the cosine, or minus the BM25 score of a
- * text (text.h). These numbers are stored. */
-enum class Similarity : uint8_t { kInnerProduct = 0, kCosine = 1, kBm25 = 2 };
+/* The distance is minus the inner product, one minus the cosine, minus the BM25 score of a
+ * text (text.h), or the Euclidean one between dense vectors. These numbers are stored. */
+enum class Similarity : uint8_t { kInnerProduct = 0, kCosine = 1, kBm25 = 2, kL2 = 3 };
 
 /* At most 16,000 elements, or kMaxTextElements of a text. Keys ascend strictly. Values are finite and not zero. */
 struct VectorView {
@@ -36,7 +36,8 @@ struct Row {
 
 /* What the caller stores to find a segment again. It has no padding and may be stored as it is.
  * In a segment of multivectors, the postings are the rows of its documents, the terms are its
- * centroids, `dictionary` names its header, and `longest` is the number of dimensions. */
+ * centroids, `dictionary` names its header, and `longest` is the number of dimensions. For dense
+ * vectors, the terms are lists and the postings are their entries. */
 struct Segment {
 	uint64_t number;   /* the caller's name for it, passed to PageReader::read() */
 	uint64_t postings; /* elements of all documents */

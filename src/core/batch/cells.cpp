@@ -12,7 +12,6 @@ namespace {
 
 constexpr uint32_t kCentresPerCell = 32;
 constexpr uint32_t kMostFlatCentres = 256;
-constexpr uint32_t kProbesForHome = 4;
 constexpr double kUneven = 3; /* see train() */
 
 size_t bytes_per_panel(uint32_t dims)
@@ -83,6 +82,22 @@ Cells::Cells(SearchTeam &team, Workspace &workspace, const RoundedRows &rows, ui
 	pack(team.team, workspace, rows);
 }
 
+uint32_t Cells::learn_centres(SearchTeam &team, Workspace workspace, const RoundedRows &rows, uint32_t count,
+							  const Training &training, const RoundedRows &centres)
+{
+	Cells cells;
+	cells.panels_.rows = count;
+	cells.probes_for_home_ = training.probes;
+	cells.members_ = workspace.take<uint32_t>(count);
+	cells.first_member_ = workspace.take<uint32_t>(training.cells + 1);
+	cells.seed_cells();
+	for (uint32_t step = 0; step < training.steps; step++)
+		cells.assign(team, workspace, rows, 1, true);
+	cells.drop_empty_cells();
+	cells.set_centres(team.team, rows, centres, true);
+	return cells.panels_.cells;
+}
+
 /* Where lengths differ much, the shortest centres attract most rows. Then cells are formed by angle. */
 void Cells::cluster(SearchTeam &team, Workspace &workspace, const RoundedRows &rows)
 {
@@ -107,9 +122,7 @@ double Cells::train(SearchTeam &team, const Workspace &workspace, const RoundedR
 	constexpr uint32_t kSamplePerCell = 30;
 	const auto cells = static_cast<uint32_t>(first_member_.size() - 1);
 	const uint32_t size = panels_.rows / cells;
-	std::iota(first_member_.begin(), first_member_.end(), 0);
-	for (uint32_t cell = 0; cell < cells; cell++)
-		members_[cell] = cell * size;
+	seed_cells();
 	for (int step = 0; step < 2; step++)
 		assign(team, workspace, rows, std::max(size / kSamplePerCell, 1U), by_angle);
 	uint64_t pairs = 0;
@@ -118,17 +131,35 @@ double Cells::train(SearchTeam &team, const Workspace &workspace, const RoundedR
 	return static_cast<double>(pairs) * cells / first_member_.back() / first_member_.back();
 }
 
-/* Drops empty cells. */
-void Cells::find_centres(SearchTeam &team, Workspace &workspace, const RoundedRows &rows, bool by_angle)
+/* Gives each cell one row. */
+void Cells::seed_cells()
+{
+	const auto cells = static_cast<uint32_t>(first_member_.size() - 1);
+	std::iota(first_member_.begin(), first_member_.end(), 0);
+	for (uint32_t cell = 0; cell < cells; cell++)
+		members_[cell] = cell * (panels_.rows / cells);
+}
+
+void Cells::drop_empty_cells()
 {
 	first_member_ = {first_member_.begin(), std::unique(first_member_.begin(), first_member_.end())};
 	panels_.cells = static_cast<uint32_t>(first_member_.size() - 1);
-	const RoundedRows centres(workspace, panels_.cells, rows.dims());
-	team.team.run(panels_.cells, [&](int, size_t cell) {
+}
+
+void Cells::set_centres(Team &team, const RoundedRows &rows, const RoundedRows &centres, bool by_angle) const
+{
+	team.run(panels_.cells, [&](int, size_t cell) {
 		const std::span<const uint32_t> members = members_of(cell);
 		set_centre(rows, members.first(std::min(members.size(), kMostInPanels)), centres, static_cast<uint32_t>(cell),
 				   by_angle);
 	});
+}
+
+void Cells::find_centres(SearchTeam &team, Workspace &workspace, const RoundedRows &rows, bool by_angle)
+{
+	drop_empty_cells();
+	const RoundedRows centres(workspace, panels_.cells, rows.dims());
+	set_centres(team.team, rows, centres, by_angle);
 	centres_ = std::make_unique<Cells>(team, workspace, centres, panels_.cells, kMostFlatCentres, kCentresPerCell);
 }
 
@@ -142,7 +173,7 @@ void Cells::assign(SearchTeam &team, Workspace workspace, const RoundedRows &row
 		for (size_t i = first; i < end; i++)
 			rows.announce(members_[i] = static_cast<uint32_t>(i * step));
 		for (const NearRow &home :
-			 centres_->nearest(search, rows, members_.subspan(first, end - first), {kEuclidean, 1, kProbesForHome}))
+			 centres_->nearest(search, rows, members_.subspan(first, end - first), {kEuclidean, 1, probes_for_home_}))
 			std::atomic_ref(first_member_[homes[first++] = home.row])++;
 	});
 	std::partial_sum(first_member_.begin(), first_member_.end(), first_member_.begin());

@@ -30,6 +30,11 @@ struct Wanted {
 	bool only_earlier = false;
 };
 
+struct Training {
+	uint32_t cells, steps;
+	uint32_t probes; /* cells of centres in which a row looks for its nearest centre */
+};
+
 class Cells {
 public:
 	static constexpr uint32_t kRowsPerCell = 128;
@@ -40,6 +45,11 @@ public:
 	/* Of the first `count` rows. Up to `most_flat` rows are not clustered, and a guest meets them all. */
 	Cells(SearchTeam &team, Workspace &workspace, const RoundedRows &rows, uint32_t count, uint32_t most_flat,
 		  uint32_t rows_per_cell = kRowsPerCell);
+
+	/* k-means alone: by angle, on all of the first `count` rows, which are in random order. It writes at most
+	 * `training.cells` centres of length 1, and returns their number. */
+	static uint32_t learn_centres(SearchTeam &team, Workspace workspace, const RoundedRows &rows, uint32_t count,
+								  const Training &training, const RoundedRows &centres);
 
 	/* LeafSearch::nearest() for ascending numbers of `rows`. Any member of the team may call it. */
 	std::span<NearRow> nearest(LeafSearch &search, const RoundedRows &rows, std::span<const uint32_t> guests,
@@ -60,6 +70,9 @@ public:
 
 private:
 	static constexpr size_t kMostInPanels = 4096;
+	static constexpr uint32_t kProbesForHome = 4;
+
+	Cells() = default;
 
 	std::span<const uint32_t> members_of(size_t cell) const
 	{
@@ -67,11 +80,15 @@ private:
 	}
 	void cluster(SearchTeam &team, Workspace &workspace, const RoundedRows &rows);
 	double train(SearchTeam &team, const Workspace &workspace, const RoundedRows &rows, bool by_angle);
+	void seed_cells();
+	void drop_empty_cells();
+	void set_centres(Team &team, const RoundedRows &rows, const RoundedRows &centres, bool by_angle) const;
 	void find_centres(SearchTeam &team, Workspace &workspace, const RoundedRows &rows, bool by_angle);
 	void assign(SearchTeam &team, Workspace workspace, const RoundedRows &rows, uint32_t step, bool by_angle);
 	void pack(Team &team, Workspace &workspace, const RoundedRows &rows);
 
 	CellPanels panels_ = {};
+	uint32_t probes_for_home_ = kProbesForHome;
 	std::span<uint32_t> members_, first_member_;
 	std::unique_ptr<Cells> centres_; /* null: the cells are stretches of rows */
 };

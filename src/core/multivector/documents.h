@@ -6,10 +6,17 @@
 
 #include <span>
 
-#include "core/multivector/streams.h"
+#include "core/postings/streams.h"
 #include "vecext/multivector/codes.h"
 
 namespace vecext::multivector {
+
+using postings::Block;
+using postings::kPageBytes;
+using postings::PageKind;
+using postings::Stream;
+using postings::StreamReader;
+using postings::StreamWriter;
 
 /* The content of the page that Segment::dictionary names. */
 struct SegmentHeader {
@@ -59,21 +66,6 @@ template <class Use> bool DocumentReader::for_each_centroid_batch(const Use &use
 			return false;
 	}
 	return true;
-}
-
-/* Calls use(document, entry) for each document while it holds no page, until that returns false. */
-template <class Use> bool for_each_copied_row(postings::Source &source, const Use &use)
-{
-	return postings::for_each_row_map_page(source, [&](uint32_t page, Block block) {
-		uint8_t copy[kPageBytes];
-		const auto take_copy = [&](const uint8_t *content) { return memcpy(copy, content, kPageBytes) != nullptr; };
-		if (!source.with_page(block, PageKind::kRowMap, take_copy))
-			return false;
-		for (uint32_t slot = 0; slot < postings::rows_on_page(source.segment(), page); slot++)
-			if (!use(page * postings::kRowsPerPage + slot, postings::read_row(copy, slot)))
-				return false;
-		return true;
-	});
 }
 
 } /* namespace vecext::multivector */

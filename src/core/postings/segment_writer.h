@@ -60,7 +60,7 @@ public:
 	}
 	void end_list();
 
-	/* For the pages of multivectors, which count as the segment's. Both return a block. */
+	/* For the pages of other kinds of segments, which count as the segment's. Both return a block. */
 	Block add_page(PageKind kind, const void *content, size_t size)
 	{
 		return write_page(pages_->allocate(), kind, content, size);

@@ -37,8 +37,8 @@ inline Subtree row_map_tree(const Segment &segment)
 	return numbered_tree(segment.row_map, row_map_pages(segment));
 }
 
-/* Finds a leaf of such a tree without searching or copying. */
-inline bool find_numbered_page(Source &source, const Subtree &tree, uint64_t page, Block &block)
+/* Finds a leaf of such a tree without searching or copying, or the branch at some height above it. */
+inline bool find_numbered_page(Source &source, const Subtree &tree, uint64_t page, Block &block, uint32_t height = 0)
 {
 	uint64_t leaves = 1; /* below each child */
 	for (uint32_t level = 1; level < tree.height; level++)
@@ -52,7 +52,7 @@ inline bool find_numbered_page(Source &source, const Subtree &tree, uint64_t pag
 		return true;
 	};
 	block = tree.block;
-	for (uint32_t level = 0; level < tree.height; level++, leaves /= BranchPage::kCapacity)
+	for (uint32_t level = height; level < tree.height; level++, leaves /= BranchPage::kCapacity)
 		if (!source.with_page(block, PageKind::kBranch, descend))
 			return false;
 	return true;
@@ -147,6 +147,21 @@ template <class Use> bool for_each_row(Source &source, const Use &use)
 				use(page * kRowsPerPage + slot, read_row(content, slot));
 			return true;
 		});
+	});
+}
+
+/* The same while it holds no page, until `use` returns false. */
+template <class Use> bool for_each_copied_row(Source &source, const Use &use)
+{
+	return for_each_row_map_page(source, [&](uint32_t page, Block block) {
+		uint8_t copy[kPageBytes];
+		const auto take_copy = [&](const uint8_t *content) { return memcpy(copy, content, kPageBytes) != nullptr; };
+		if (!source.with_page(block, PageKind::kRowMap, take_copy))
+			return false;
+		for (uint32_t slot = 0; slot < rows_on_page(source.segment(), page); slot++)
+			if (!use(page * kRowsPerPage + slot, read_row(copy, slot)))
+				return false;
+		return true;
 	});
 }
 

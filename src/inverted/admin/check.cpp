@@ -157,7 +157,8 @@ Inventory *check_with_table(Relation heap, Relation index)
 	/* Before the index is read: rows committed later need not be there. */
 	Snapshot snapshot = RegisterSnapshot(GetLatestSnapshot());
 	Inventory &found = sorted_inventory(index);
-	compare_visible_rows(heap, index, snapshot, found);
+	if (found.has_sound_centre)
+		compare_visible_rows(heap, index, snapshot, found);
 	UnregisterSnapshot(snapshot);
 	if (heap->rd_rel->relam == HEAP_TABLE_AM_OID)
 		find_dangling_rows(heap, index, found);

@@ -16,14 +16,28 @@ extern "C" {
 #include "inverted/pages/segment_reader.h"
 #include "pages/locks.h"
 #include "pg/arena.h"
+#include "vecext/ivf/inspect.h"
 #include "vecext/multivector/inspect.h"
 
 namespace vecext::inverted {
 
 namespace {
 
+/* A row that is pending as floats has the hash of these. Segments keep nothing of an extreme row. */
+uint64 hash_of_vector(const DenseContent &dense)
+{
+	if (dense.kind != ivf::RowKind::kCoded)
+		return ivf::hash_of_row(dense.kind, {});
+	if (!dense.code.empty())
+		return ivf::hash_of_row(dense.kind, dense.code);
+	return ivf::hash_of_row(dense.kind,
+							{reinterpret_cast<const uint8 *>(dense.values.data()), dense.values.size_bytes()});
+}
+
 uint64 hash_of_value(ValueKind kind, const ValueContent &value)
 {
+	if (is_dense(kind))
+		return hash_of_vector(value.dense);
 	if (kind == ValueKind::kMultivector)
 		return multivector::hash_of_codes(value.codes);
 	const postings::VectorView &vector = value.vector;
@@ -50,25 +64,26 @@ bool is_well_formed(const PendingRow &row)
 			(i > 0 && vector.keys[i - 1] >= vector.keys[i]))
 			return false;
 	return has_spelled_keys(row) && multivector::are_valid_codes(row.codes) &&
-		   row.entry.is_null() + row.entry.is_empty() + (vector.count > 0 || row.codes.rows > 0) == 1;
+		   row.entry.is_null() + row.entry.is_empty() + (vector.count > 0 || row.codes.rows > 0 || row.is_dense()) == 1;
 }
 
 /* What verifying a segment leaves to compare its documents with the table. */
 struct SegmentProof {
 	const postings::Digest *digest; /* of sparse vectors and texts */
-	const uint64_t *hashes;         /* of multivectors */
+	const uint64_t *hashes;         /* of codes */
 
 	uint64 identity(uint32 document) const { return digest != nullptr ? document : hashes[document]; }
 };
 
-Result<SegmentProof> verify_either_kind(Arena arena, SegmentReader &reader, const Segment &segment,
-										postings::Similarity similarity)
+Result<SegmentProof> verify_any_kind(Arena arena, SegmentReader &reader, const Segment &segment,
+									 postings::Similarity similarity, const ivf::Coder *coder)
 {
-	if (reader.kind() != ValueKind::kMultivector) {
+	if (!has_codes(reader.kind())) {
 		const auto digest = postings::verify_segment(arena, reader, segment, similarity);
 		return digest.is_ok() ? Result(SegmentProof{digest.value(), nullptr}) : digest.status();
 	}
-	const auto hashes = multivector::verify_segment(arena, reader, segment);
+	const auto hashes = is_dense(reader.kind()) ? ivf::verify_segment(arena, reader, segment, coder)
+												: multivector::verify_segment(arena, reader, segment);
 	return hashes.is_ok() ? Result(SegmentProof{nullptr, hashes.value()}) : hashes.status();
 }
 
@@ -78,10 +93,13 @@ struct IndexWalk {
 	InventoryScope scope;
 	Inventory &found;
 	bool was_overtaken = false;
+	const ivf::Coder *coder = nullptr;
 
 	void run()
 	{
 		check_metapage();
+		if (!check_centre())
+			return;
 		check_pending_rows();
 		SegmentReader reader(index, found.meta, GetAccessStrategy(BAS_BULKREAD));
 		/* The newest first, because merges replace them soonest. */
@@ -106,12 +124,23 @@ struct IndexWalk {
 							 uint64{segment.number});
 	}
 
+	bool check_centre()
+	{
+		const Result<const ivf::Coder *> read = try_read_coder(index, found.meta);
+		if (read.is_ok())
+			coder = read.value();
+		else
+			fail(found.meta.centre.blocks[0], read.status(), false);
+		return found.has_sound_centre = read.is_ok();
+	}
+
 	void check_pending_rows()
 	{
 		PendingReader reader(index, found.meta);
 		uint64 rows = found.meta.merged_rows;
 		for (PendingRow row; reader.next(&row); rows++) {
-			if (!is_well_formed(row))
+			if (!is_well_formed(row) ||
+				(coder != nullptr && !row.dense.code.empty() && !coder->is_valid_code(row.dense.code.data())))
 				found.report(row.place.block, row.place.offset, "a pending row is no valid vector");
 			list({row.entry, nullptr, hash_of_value(found.meta.kind(), row), row.place.block,
 				  static_cast<uint16>(row.place.offset), false});
@@ -126,7 +155,7 @@ struct IndexWalk {
 	void check_segment(SegmentReader &reader, const Segment &segment)
 	{
 		const Result<SegmentProof> proof =
-			verify_either_kind(pg::context_arena(found.context), reader, segment, found.meta.similarity);
+			verify_any_kind(pg::context_arena(found.context), reader, segment, found.meta.similarity, coder);
 		uint32 removed = 0;
 		const auto list_page = [&](const RowMapPage &page) {
 			for (uint32 slot = 0; slot < page.count; slot++) {
@@ -198,6 +227,9 @@ bool Inventory::has_value(const ListedRow &row, const IndexedValue &value) const
 {
 	if (row.entry.is_null() != value.is_null() || dimensions_with(meta.dimensions, value) != meta.dimensions)
 		return false;
+	if (is_dense(meta.kind()))
+		return value.is_null() || row.identity == hash_of_vector(value.dense) ||
+			   row.identity == hash_of_vector({value.dense.values, {}, value.dense.kind});
 	return row.digest != nullptr ? row.digest->matches(row.identity, meta.similarity, value.vector)
 								 : row.identity == hash_of_value(meta.kind(), value);
 }

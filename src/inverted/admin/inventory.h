@@ -17,7 +17,7 @@ struct Fault {
 /* A row that VACUUM has not removed. */
 struct ListedRow {
 	postings::RowEntry entry;
-	const postings::Digest *digest; /* of its segment; null for a pending row or a multivector */
+	const postings::Digest *digest; /* of its segment; null for a pending row or for codes */
 	uint64 identity;                /* its document, or without a digest the hash of its value */
 	BlockNumber block;
 	uint16 slot; /* in a row map, or the byte on a pending page */
@@ -31,7 +31,8 @@ struct Inventory {
 	MetaPage meta;
 	ArenaVector<ListedRow> rows;
 	ArenaVector<Fault> faults;
-	bool is_complete; /* false if a fault hides rows */
+	bool is_complete;             /* false if a fault hides rows */
+	bool has_sound_centre = true; /* otherwise no row can be compared with the table */
 
 	/* Stops listing at 10,000 faults. */
 	void report(BlockNumber block, int slot, const char *format, ...) pg_attribute_printf(4, 5);

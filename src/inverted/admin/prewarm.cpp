@@ -1,5 +1,6 @@
 /*
- * prewarm.cpp: inverted_prewarm(index), which reads an index into shared buffers.
+ * prewarm.cpp: inverted_prewarm(index), which reads an index into shared buffers. It leaves out the
+ * fine codes of dense vectors.
  */
 #include "inverted/access_method.h"
 
@@ -17,9 +18,10 @@ namespace {
 /* Free pages can be half of the file. Only the primary's free space map knows them. */
 int64 read_used_blocks(Relation index)
 {
-	const BlockNumber blocks = RelationGetNumberOfBlocks(index);
+	const pages::PlacedBlocks blocks = list_placed_blocks(index);
 	int64 count = 0;
-	for (BlockNumber block = 0; block < blocks; block++) {
+	for (BlockNumber i = 0; i < blocks.count; i++) {
+		const BlockNumber block = blocks[i];
 		CHECK_FOR_INTERRUPTS();
 		if (!RecoveryInProgress() && GetRecordedFreeSpace(index, block) > 0)
 			continue;

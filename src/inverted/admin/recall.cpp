@@ -1,6 +1,6 @@
 /*
  * recall.cpp: inverted_recall(index, sample, k, candidates): which share of the true nearest rows a
- * scan of the index finds. For sparse vectors that is always all of them.
+ * scan of the index finds. For sparse vectors that is always all of them. For dense vectors, `candidates` is the effort.
  */
 #include <cmath>
 
@@ -36,8 +36,13 @@ VECEXT_FUNCTION(inverted_recall)
 		ereport(ERROR, (errcode(ERRCODE_WRONG_OBJECT_TYPE),
 						errmsg("\"%s\" is an index of texts", RelationGetRelationName(inspected.index)),
 						errdetail("Its searches are exact, and its rows cannot serve as queries.")));
-	if (!PG_ARGISNULL(3))
+	if (!PG_ARGISNULL(3) && inverted::is_dense(inverted::opclass_traits(inspected.index).kind)) {
+		pages::check_recall_argument("candidates", PG_GETARG_INT32(3));
+		/* The target wins over the index's option, but 0 would turn it off. */
+		pages::set_for_call("inverted.target_recall", psprintf("%f", Max(1 - 1.0 / PG_GETARG_INT32(3), 0.01)));
+	} else if (!PG_ARGISNULL(3)) {
 		pages::set_for_call("inverted.candidates", psprintf("%d", PG_GETARG_INT32(3)));
+	}
 	inverted::InvertedRecallRun run(inspected);
 	run.sample_rows(sample, k);
 	run.find_nearest();

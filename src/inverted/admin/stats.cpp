@@ -43,6 +43,8 @@ const char *metric_of(const MetaPage &meta)
 {
 	if (is_text(meta.kind()))
 		return "bm25";
+	if (meta.similarity == postings::Similarity::kL2)
+		return "l2";
 	return meta.similarity == postings::Similarity::kCosine ? "cosine" : "inner_product";
 }
 

@@ -3,19 +3,31 @@
  */
 #pragma once
 
+#include "inverted/pages/centre.h"
 #include "inverted/pages/options.h"
 #include "pg/arena.h"
+#include "types/dense.h"
 #include "types/multivec.h"
 #include "types/sparsevec.h"
 #include "vecext/multivector/codes.h"
 
 namespace vecext::inverted {
 
-/* The member of the index's kind has the value. The other is empty, and both are for NULL. */
+/* A row of the table has its values, and its code if there is a centre. A pending row has at most one of them. */
+struct DenseContent {
+	std::span<const float> values = {};
+	std::span<const uint8> code = {};
+	ivf::RowKind kind = ivf::RowKind::kCoded; /* it does not tell NULL */
+};
+
+/* The member of the index's kind has the value. The others are empty, and all are for NULL. */
 struct ValueContent {
-	postings::VectorView vector;
-	multivector::CodedRows codes;
+	postings::VectorView vector = {};
+	multivector::CodedRows codes = {};
 	std::string_view words = {}; /* the packed spellings of a text, if they are known */
+	DenseContent dense = {};
+
+	bool is_dense() const { return !dense.values.empty() || !dense.code.empty(); }
 };
 
 struct IndexedValue : ValueContent {
@@ -34,11 +46,37 @@ inline IndexedValue indexed_value(Datum datum, bool is_null)
 			types::dimensions_of(vector)};
 }
 
-/* Of either kind of vector, or NULL of any kind. Codes lie in the current memory context. */
-inline IndexedValue indexed_value(OpclassTraits traits, Datum datum, bool is_null)
+/* In the current memory context. The coder may be null. A vector of other dimensions gets no code. */
+inline DenseContent dense_content(OpclassTraits traits, Datum datum, const ivf::Coder *coder)
+{
+	DenseContent content;
+	if (traits.kind == ValueKind::kHalfDense) {
+		const types::HalfVector *halves = types::dense_from<uint16_t>(datum);
+		const std::span values(static_cast<float *>(palloc(halves->dim * sizeof(float))), halves->dim);
+		kernels().f16_to_f32(halves->x, values.data(), values.size());
+		content.values = values;
+	} else {
+		const types::Vector *vector = types::dense_from<float>(datum);
+		content.values = {vector->x, static_cast<size_t>(vector->dim)};
+	}
+	content.kind = ivf::kind_of_row(dense_metric(traits.similarity), content.values);
+	if (content.kind == ivf::RowKind::kCoded && coder != nullptr && coder->dimensions() == content.values.size()) {
+		auto *code = static_cast<uint8 *>(palloc(coder->code_bytes()));
+		coder->encode(content.values.data(), code);
+		content.code = {code, coder->code_bytes()};
+	}
+	return content;
+}
+
+/* Of any kind of vector, or NULL of any kind. Codes lie in the current memory context. */
+inline IndexedValue indexed_value(OpclassTraits traits, Datum datum, bool is_null, const ivf::Coder *coder)
 {
 	if (is_null || traits.kind == ValueKind::kSparse)
 		return indexed_value(datum, is_null);
+	if (is_dense(traits.kind)) {
+		const DenseContent content = dense_content(traits, datum, coder);
+		return {{.dense = content}, static_cast<int64>(content.values.size())};
+	}
 	const multivector::RowsView view = types::multivec_from(datum)->view();
 	return {{{}, multivector::encode_rows(pg::context_arena(CurrentMemoryContext), view, traits.similarity)},
 			view.dimensions};
@@ -52,14 +90,15 @@ inline int64 dimensions_with(int64 known, const IndexedValue &value)
 	return known == kNoDimensions ? value.dimensions : kMixedDimensions;
 }
 
-/* Multivectors share their centroids, so an index of them has one number of dimensions. */
+/* Multivectors and dense vectors share their centroids, so an index of them has one number of dimensions. */
 inline void check_fits_dimensions(Relation index, int64 known, const IndexedValue &value)
 {
-	if (value.codes.rows > 0 && dimensions_with(known, value) == kMixedDimensions)
+	if ((value.codes.rows > 0 || value.is_dense()) && dimensions_with(known, value) == kMixedDimensions)
 		ereport(ERROR, (errcode(ERRCODE_DATA_EXCEPTION),
 						errmsg("index \"%s\" expects %d dimensions, not %d", RelationGetRelationName(index),
 							   static_cast<int>(known), static_cast<int>(value.dimensions)),
-						errdetail("The first multivector of an index fixes its dimensions until it is rebuilt.")));
+						errdetail("The first %s of an index fixes its dimensions until it is rebuilt.",
+								  value.is_dense() ? "vector" : "multivector")));
 }
 
 /* The row's address. Raises an error if the table's access method uses offsets that do not fit. */

@@ -1,6 +1,8 @@
 /*
  * options.cpp: see options.h.
  */
+#include <cmath>
+
 #include "inverted/pages/options.h"
 
 extern "C" {
@@ -17,7 +19,9 @@ namespace vecext::inverted {
 
 namespace {
 
-constexpr int kDefaultBacklog = 1000, kLargestBacklog = 1000000;
+constexpr int kUnsetBacklog = -1, kLargestBacklog = 1000000;
+constexpr int kDefaultListsPerRow = 2;
+constexpr double kDefaultEffort = 20, kMostEffort = 1000000;
 constexpr int kDefaultCandidates = 1000, kMostCandidates = 1000000000;
 
 struct InvertedOptions {
@@ -25,10 +29,13 @@ struct InvertedOptions {
 	pages::Placement placement;
 	int pending_limit;
 	Sharing sharing;
+	int lists_per_row;
+	double target_recall;
 };
 static_assert(offsetof(InvertedOptions, placement) == offsetof(pages::PlacedOptions, placement));
 
 relopt_kind inverted_kind;
+double inverted_effort = kDefaultEffort, inverted_target_recall = 0;
 
 relopt_enum_elt_def sharing_choices[] = {
 	{"off", static_cast<int>(Sharing::kOff)},       {"false", static_cast<int>(Sharing::kOff)},
@@ -95,10 +102,21 @@ void define_inverted_options()
 					   "Sets how many multivectors a search compares by their codes.",
 					   "More give a better recall and take longer.", &inverted_candidates, kDefaultCandidates, 1,
 					   kMostCandidates, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomRealVariable, "inverted.effort", "Sets how far a search of dense vectors goes.",
+					   "It misses about one in so many of the nearest rows.", &inverted_effort, kDefaultEffort, 1,
+					   kMostEffort, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
+	pg::define_setting(DefineCustomRealVariable, "inverted.target_recall",
+					   "Sets the mean recall that searches of dense vectors aim at.",
+					   "0 leaves it to the index's option, or to inverted.effort.", &inverted_target_recall, 0, 0, 1,
+					   PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	MarkGUCPrefixReserved("inverted");
 	inverted_kind = add_reloption_kind();
 	add_int_reloption(inverted_kind, "pending_limit", "Number of rows that wait before they are merged into a segment",
-					  kDefaultBacklog, 0, kLargestBacklog, ShareUpdateExclusiveLock);
+					  kUnsetBacklog, 0, kLargestBacklog, ShareUpdateExclusiveLock);
+	add_int_reloption(inverted_kind, "lists_per_row", "Number of lists that each dense vector is stored in",
+					  kDefaultListsPerRow, 1, 2, ShareUpdateExclusiveLock);
+	add_real_reloption(inverted_kind, "target_recall", "Mean recall that searches of dense vectors aim at", 0, 0, 1,
+					   ShareUpdateExclusiveLock);
 	add_enum_reloption(inverted_kind, "share_statistics", "Who may use the statistics without seeing all rows",
 					   sharing_choices, static_cast<int>(Sharing::kOff),
 					   R"(Valid values are "off", "on" and "public".)", AccessExclusiveLock);
@@ -107,7 +125,7 @@ void define_inverted_options()
 
 bytea *inverted_parse_options(Datum reloptions, bool validate)
 {
-	relopt_parse_elt fields[3] = {};
+	relopt_parse_elt fields[5] = {};
 	fields[0].optname = "pending_limit";
 	fields[0].opttype = RELOPT_TYPE_INT;
 	fields[0].offset = offsetof(InvertedOptions, pending_limit);
@@ -117,6 +135,12 @@ bytea *inverted_parse_options(Datum reloptions, bool validate)
 	fields[2].optname = "share_statistics";
 	fields[2].opttype = RELOPT_TYPE_ENUM;
 	fields[2].offset = offsetof(InvertedOptions, sharing);
+	fields[3].optname = "lists_per_row";
+	fields[3].opttype = RELOPT_TYPE_INT;
+	fields[3].offset = offsetof(InvertedOptions, lists_per_row);
+	fields[4].optname = "target_recall";
+	fields[4].opttype = RELOPT_TYPE_REAL;
+	fields[4].offset = offsetof(InvertedOptions, target_recall);
 	auto *options = static_cast<InvertedOptions *>(
 		build_reloptions(reloptions, validate, inverted_kind, sizeof(InvertedOptions), fields, lengthof(fields)));
 	if (validate && options != nullptr)
@@ -124,10 +148,28 @@ bytea *inverted_parse_options(Datum reloptions, bool validate)
 	return reinterpret_cast<bytea *>(options);
 }
 
-uint64 option_pending_limit(Relation index)
+std::optional<uint64> option_pending_limit(Relation index)
 {
 	const auto *options = reinterpret_cast<const InvertedOptions *>(index->rd_options);
-	return options != nullptr ? options->pending_limit : kDefaultBacklog;
+	if (options == nullptr || options->pending_limit == kUnsetBacklog)
+		return std::nullopt;
+	return options->pending_limit;
+}
+
+uint32 option_lists_per_row(Relation index)
+{
+	const auto *options = reinterpret_cast<const InvertedOptions *>(index->rd_options);
+	return options != nullptr ? options->lists_per_row : kDefaultListsPerRow;
+}
+
+double search_effort(Relation index)
+{
+	const auto *options = reinterpret_cast<const InvertedOptions *>(index->rd_options);
+	const double target =
+		inverted_target_recall > 0 || options == nullptr ? inverted_target_recall : options->target_recall;
+	if (target == 0)
+		return inverted_effort;
+	return target < 1 ? 1 / (1 - target) : HUGE_VAL;
 }
 
 Sharing option_sharing(Relation index)
@@ -146,9 +188,13 @@ OpclassTraits opclass_traits(Relation index)
 
 OpclassTraits opclass_traits(const IndexOptInfo *index)
 {
+	return opclass_traits(index->opfamily[0], index->opcintype[0]);
+}
+
+OpclassTraits opclass_traits(Oid family, Oid type)
+{
 	OpclassTraits traits = {};
-	const Oid type = index->opcintype[0];
-	const Oid function = get_opfamily_proc(index->opfamily[0], type, type, kTraitsProc);
+	const Oid function = get_opfamily_proc(family, type, type, kTraitsProc);
 	OidFunctionCall1(pages::checked_traits_function(function, "inverted"), PointerGetDatum(&traits));
 	return traits;
 }
@@ -220,6 +266,36 @@ VECEXT_FUNCTION(inverted_multivec_ip_traits)
 VECEXT_FUNCTION(inverted_multivec_cosine_traits)
 {
 	return tell_traits(fcinfo, ValueKind::kMultivector, postings::Similarity::kCosine);
+}
+
+VECEXT_FUNCTION(inverted_vector_l2_traits)
+{
+	return tell_traits(fcinfo, ValueKind::kDense, postings::Similarity::kL2);
+}
+
+VECEXT_FUNCTION(inverted_vector_ip_traits)
+{
+	return tell_traits(fcinfo, ValueKind::kDense, postings::Similarity::kInnerProduct);
+}
+
+VECEXT_FUNCTION(inverted_vector_cosine_traits)
+{
+	return tell_traits(fcinfo, ValueKind::kDense, postings::Similarity::kCosine);
+}
+
+VECEXT_FUNCTION(inverted_halfvec_l2_traits)
+{
+	return tell_traits(fcinfo, ValueKind::kHalfDense, postings::Similarity::kL2);
+}
+
+VECEXT_FUNCTION(inverted_halfvec_ip_traits)
+{
+	return tell_traits(fcinfo, ValueKind::kHalfDense, postings::Similarity::kInnerProduct);
+}
+
+VECEXT_FUNCTION(inverted_halfvec_cosine_traits)
+{
+	return tell_traits(fcinfo, ValueKind::kHalfDense, postings::Similarity::kCosine);
 }
 
 } /* namespace vecext::inverted */

@@ -1,9 +1,10 @@
 /*
  * options.h: what the catalog says about an index: its storage parameters and its operator class.
- * The setting inverted.candidates is here too.
+ * The settings inverted.* are here too.
  */
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "inverted/pages/pages.h"
@@ -31,16 +32,22 @@ extern int inverted_candidates;
 void define_inverted_options();
 bytea *inverted_parse_options(Datum reloptions, bool validate);
 
-/* The backlog at which a merge is due. With 0, each insertion merges its own row. */
-uint64 option_pending_limit(Relation index);
+/* Empty if it is not set. pending_limit() of pending.h has the limit that counts. */
+std::optional<uint64> option_pending_limit(Relation index);
+uint32 option_lists_per_row(Relation index);
+
+/* A search of dense vectors misses about one in so many of the nearest rows. Infinity asks for an exact search. It
+ * follows from inverted.target_recall, the option target_recall or inverted.effort, in that order. */
+double search_effort(Relation index);
 
 /* Who may use the statistics, beside those who can read all rows. */
 enum class Sharing : int { kOff, kReaders, kPublic };
 Sharing option_sharing(Relation index);
 
-/* Neither reads a page. */
+/* None reads a page. */
 OpclassTraits opclass_traits(Relation index);
 OpclassTraits opclass_traits(const IndexOptInfo *index);
+OpclassTraits opclass_traits(Oid family, Oid type);
 
 /* Of an index of texts: the JSON of its tokenizer, in UTF-8. It lies in the current memory context. */
 std::string_view text_parameters(Relation index);

@@ -8,6 +8,7 @@ extern "C" {
 }
 
 #include "pg/error.h"
+#include "vecext/dense.h"
 
 namespace vecext::inverted {
 
@@ -31,7 +32,7 @@ bool has_known_features(const MetaPage &meta)
 {
 	const ValueKind kind = meta.kind();
 	return (meta.feature_flags & ~(is_text(kind) ? kTextFeatures : 0)) == static_cast<uint32>(kind) &&
-		   (kind == ValueKind::kSparse || kind == ValueKind::kMultivector || is_text(kind));
+		   (kind == ValueKind::kSparse || has_codes(kind) || is_text(kind));
 }
 
 void check_meta_page(Relation index, Page page)
@@ -48,7 +49,8 @@ void check_meta_page(Relation index, Page page)
 			 errhint("Install the vecext version that wrote it, or REINDEX it.")));
 	if (meta.segments.count > kMaxSegments || meta.retired.count > kMaxSegments ||
 		meta.retired_head.number > meta.head.number || meta.head.number > meta.tail.number ||
-		meta.tail.block == kMetaBlock || meta.tail.block >= meta.blocks || meta.blocks > InvalidBlockNumber)
+		meta.tail.block == kMetaBlock || meta.tail.block >= meta.blocks || meta.blocks > InvalidBlockNumber ||
+		(is_dense(meta.kind()) && (meta.dimensions < meta.has_centre() || meta.dimensions > kMaxDenseDimensions)))
 		raise_if_damaged(index, Status::error(ErrorKind::kCorruption, "the metapage contradicts itself"));
 }
 

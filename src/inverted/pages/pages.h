@@ -22,7 +22,7 @@ constexpr uint16 kPageId = 0xe4d6; /* the last bytes of every page, for pg_filed
 constexpr uint32 kMaxSegments = 32;
 
 /* What an index holds. The number is the metapage's feature flags, so older libraries refuse newer kinds. */
-enum class ValueKind : uint8 { kSparse = 0, kMultivector = 1, kText = 2, kTextArray = 6 };
+enum class ValueKind : uint8 { kSparse = 0, kMultivector = 1, kText = 2, kTextArray = 6, kDense = 32, kHalfDense = 96 };
 
 /* Further feature flags: texts come with their spellings, and with keys for pairs. Version 0.2.0 has neither. */
 constexpr uint32 kVocabularyFeature = 8, kPairsFeature = 16, kTextFeatures = kVocabularyFeature | kPairsFeature;
@@ -32,11 +32,22 @@ inline bool is_text(ValueKind kind)
 	return kind == ValueKind::kText || kind == ValueKind::kTextArray;
 }
 
+inline bool is_dense(ValueKind kind)
+{
+	return kind == ValueKind::kDense || kind == ValueKind::kHalfDense;
+}
+
+/* Whether rows are stored as codes. A search of such an index may miss rows. */
+inline bool has_codes(ValueKind kind)
+{
+	return kind == ValueKind::kMultivector || is_dense(kind);
+}
+
 using postings::PageKind;
 using postings::Segment;
 
 /* Kinds of pages outside of segments. A blank page is reserved for its number; with 0 it is free. */
-constexpr PageKind kMetaPage{16}, kPendingPage{17}, kBlankPage{18};
+constexpr PageKind kMetaPage{16}, kPendingPage{17}, kBlankPage{18}, kCentrePage{19};
 
 struct PageStamp {
 	uint64 number;
@@ -72,13 +83,15 @@ struct PendingPiece {
 	/* Pieces with this `total` come before the others of a text. They hold its packed spellings in place of
 	 * elements, and `first` numbers them. */
 	static constexpr uint16 kSpellings = 0xffff;
+	/* The `first` of a dense vector that is pending as floats. */
+	static constexpr uint16 kFloats = 1;
 	static constexpr Size kElementBytes = sizeof(uint32) + sizeof(float);
 	Size bytes() const { return sizeof *this + count * kElementBytes; }
 };
 static_assert(sizeof(PendingPiece) == 12);
 
-/* A multivector's piece has this in place of keys and values, and then its part of the codes, padded
- * to `count` elements. Its `first` is 0, and its `total` is the number of dimensions. */
+/* The piece of a multivector or a dense vector has this in place of keys and values, and then its part of the
+ * codes, padded to `count` elements. Its `first` is 0 or kFloats, and its `total` is the number of dimensions. */
 struct CodePiece {
 	uint32 first; /* bytes in earlier pieces, a multiple of kElementBytes */
 	uint32 total; /* bytes of the row */
@@ -105,6 +118,12 @@ enum MergeKind { kFlush, kCompaction, kMergeKinds };
 
 constexpr int64 kNoDimensions = 0, kMixedDimensions = -1, kTextDimensions = 1;
 
+/* The pages of centre.h. They keep the number of the segment that they came with. Unused blocks are 0. */
+struct CentrePlace {
+	uint64 number; /* 0 without a centre */
+	BlockNumber blocks[8];
+};
+
 /* In any copy of the metapage, each row is either pending or in exactly one of `segments`. */
 struct MetaPage {
 	uint32 magic;
@@ -124,12 +143,14 @@ struct MetaPage {
 	SegmentList retired;         /* replaced by the last merge; kept for the scans that are under way */
 	std::array<uint32, 2>
 		text_libraries; /* versions at the build, by filter::TextLibrary; 0 if unused or built by 0.2.0 */
+	CentrePlace centre; /* of dense vectors; the metapages of older versions end before it */
 
 	ValueKind kind() const { return static_cast<ValueKind>(feature_flags & ~kTextFeatures); }
+	bool has_centre() const { return is_dense(kind()) && centre.number != 0; }
 	bool has_pairs() const { return (feature_flags & kPairsFeature) != 0; }
 	bool has_vocabulary() const { return (feature_flags & kVocabularyFeature) != 0; }
 };
-static_assert(sizeof(MetaPage) == 4232);
+static_assert(sizeof(MetaPage) == 4272);
 
 inline PageStamp *stamp_of(Page page)
 {

@@ -32,8 +32,9 @@ Status check_pending_page(Page page, const PendingPlace &place)
 } /* namespace */
 
 PendingReader::PendingReader(Relation index, const MetaPage &meta)
-	: index_(index), context_(CurrentMemoryContext), kind_(meta.kind()), blocks_(meta.blocks), at_(meta.head),
-	  tail_(meta.tail), has_vocabulary_(meta.has_vocabulary())
+	: index_(index), context_(CurrentMemoryContext), kind_(meta.kind()), metric_(dense_metric(meta.similarity)),
+	  dimensions_(meta.dimensions), blocks_(meta.blocks), at_(meta.head), tail_(meta.tail),
+	  has_vocabulary_(meta.has_vocabulary())
 {
 	codes_.init(pg::context_arena(context_), 0);
 	words_.init(pg::context_arena(context_), 0);
@@ -48,8 +49,10 @@ bool PendingReader::next(PendingRow *row)
 		*static_cast<ValueContent *>(row) = {};
 		if (has_vocabulary_ && piece->total == PendingPiece::kSpellings) {
 			add_words(*piece, row->place);
-		} else if (kind_ != ValueKind::kMultivector ? assemble(*piece, &row->vector) : assemble(*piece, row)) {
+		} else if (!has_codes(kind_) ? assemble(*piece, &row->vector) : assemble(*piece, row)) {
 			row->entry = postings::read_row(piece->row, 0);
+			if (is_dense(kind_) && row->entry.is_empty())
+				row->dense.kind = ivf::RowKind::kZero;
 			row->words = {words_.begin(), row->vector.count > 0 ? words_.size() : 0};
 			word_pieces_ = 0;
 			return true;
@@ -96,16 +99,25 @@ bool PendingReader::is_valid_piece(const PendingPiece &piece) const
 		return piece.count > 0 && (piece.first == 0 || piece.first == word_pieces_);
 	if (has_vocabulary_ && piece.total > 0 && word_pieces_ == 0)
 		return false;
-	if (kind_ != ValueKind::kMultivector)
+	if (!has_codes(kind_))
 		return piece.total <= most_elements(kind_) && piece.first + piece.count <= piece.total &&
 			   (piece.first == 0 || piece.first == assembled_);
 	if (piece.count == 0)
 		return piece.total == 0;
 	const auto &part = *reinterpret_cast<const CodePiece *>(&piece + 1);
-	const Size row_bytes = multivector::coded_row_bytes(piece.total);
-	return piece.count > 1 && part.total % row_bytes == 0 &&
-		   multivector::check_shape(static_cast<int64>(part.total / row_bytes), piece.total).is_ok() &&
+	return piece.count > 1 && has_valid_shape(piece, part.total) &&
 		   (part.first == 0 || (part.first == assembled_bytes_ && part.total == codes_.size()));
+}
+
+bool PendingReader::has_valid_shape(const PendingPiece &piece, uint32 bytes) const
+{
+	if (is_dense(kind_))
+		return piece.total > 0 && (piece.total == dimensions_ || dimensions_ == kNoDimensions) &&
+			   bytes == (piece.first == PendingPiece::kFloats ? piece.total * sizeof(float)
+															  : ivf::fine_code_bytes(piece.total));
+	const Size row_bytes = multivector::coded_row_bytes(piece.total);
+	return bytes % row_bytes == 0 &&
+		   multivector::check_shape(static_cast<int64>(bytes / row_bytes), piece.total).is_ok();
 }
 
 /* True when the piece completes a row. A failed insertion can leave the first pieces of a row
@@ -130,7 +142,7 @@ bool PendingReader::assemble(const PendingPiece &piece, postings::VectorView *ve
 	return assembled_ == piece.total;
 }
 
-/* The same for a multivector. */
+/* The same for a multivector or a dense vector. */
 bool PendingReader::assemble(const PendingPiece &piece, PendingRow *row)
 {
 	assembled_bytes_ = 0;
@@ -145,11 +157,22 @@ bool PendingReader::assemble(const PendingPiece &piece, PendingRow *row)
 	const auto size =
 		static_cast<uint32>(Min((piece.count - 1) * PendingPiece::kElementBytes, part.total - part.first));
 	memcpy(codes_.begin() + part.first, &part + 1, size);
-	row->codes = {codes_.begin(), static_cast<uint32>(part.total / multivector::coded_row_bytes(piece.total)),
-				  piece.total};
 	if (part.first + size < part.total)
 		assembled_bytes_ = part.first + size;
+	else if (is_dense(kind_))
+		row->dense = assembled_vector(piece);
+	else
+		row->codes = {codes_.begin(), static_cast<uint32>(part.total / multivector::coded_row_bytes(piece.total)),
+					  piece.total};
 	return assembled_bytes_ == 0;
+}
+
+DenseContent PendingReader::assembled_vector(const PendingPiece &piece) const
+{
+	if (piece.first != PendingPiece::kFloats)
+		return {.code = codes_};
+	const std::span values(reinterpret_cast<const float *>(codes_.begin()), piece.total);
+	return {.values = values, .kind = ivf::kind_of_row(metric_, values)};
 }
 
 void PendingReader::add_words(const PendingPiece &piece, const PendingPlace &place)
@@ -186,7 +209,20 @@ Buffer lock_tail(Relation index, const MetaPage &meta, int mode)
 
 Backlog backlog_of(const MetaPage &meta, Page tail)
 {
-	return {content_of<PendingHeader>(tail)->rows - meta.merged_rows, meta.tail.number - meta.head.number};
+	return {content_of<PendingHeader>(tail)->rows - meta.merged_rows, meta.tail.number - meta.head.number,
+			is_dense(meta.kind()), meta.has_centre()};
+}
+
+/* Fine codes are quick to scan and costly to merge. Floats are the reverse. */
+uint64 pending_limit(Relation index, const Backlog &backlog)
+{
+	constexpr uint64 kUsualLimit = 1000, kLimitOfCodes = 4096, kLimitOfFloats = 512;
+	const std::optional<uint64> option = option_pending_limit(index);
+	if (!backlog.is_dense)
+		return option.value_or(kUsualLimit);
+	if (backlog.has_centre)
+		return option.value_or(kLimitOfCodes);
+	return Max(option.value_or(kLimitOfFloats), 2 * kFewestRowsForCentre);
 }
 
 } /* namespace vecext::inverted */

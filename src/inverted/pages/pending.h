@@ -24,7 +24,7 @@ public:
 	bool next(PendingRow *row);
 	/* postings::is_missing_page() holds if a page was reused. */
 	const Status &status() const { return status_; }
-	/* Behind the row that was read last, and before the pieces of an unfinished multivector or text. */
+	/* Behind the row that was read last, and before the pieces of an unfinished row of codes or text. */
 	const PendingPlace &position() const
 	{
 		return status_.is_ok() && (assembled_bytes_ > 0 || word_pieces_ > 0) ? row_start_ : at_;
@@ -38,18 +38,22 @@ private:
 	bool is_valid_piece(const PendingPiece &piece) const;
 	bool assemble(const PendingPiece &piece, postings::VectorView *vector);
 	bool assemble(const PendingPiece &piece, PendingRow *row);
+	bool has_valid_shape(const PendingPiece &piece, uint32 bytes) const;
+	DenseContent assembled_vector(const PendingPiece &piece) const;
 	void add_words(const PendingPiece &piece, const PendingPlace &place);
 
 	Relation index_;
 	MemoryContext context_;
 	ValueKind kind_;
+	Metric metric_;    /* of dense vectors */
+	int64 dimensions_; /* likewise, if they were known */
 	uint64 blocks_;
 	PendingPlace at_, tail_;
 	Status status_;
 	uint32 *keys_ = nullptr; /* of a row of several pieces */
 	float *values_ = nullptr;
 	uint32 assembled_ = 0;
-	ArenaVector<uint8> codes_; /* of a multivector; it has the size of the whole row */
+	ArenaVector<uint8> codes_; /* it has the size of the whole row */
 	uint32 assembled_bytes_ = 0;
 	PendingPlace row_start_ = {};
 	bool has_vocabulary_;
@@ -62,10 +66,16 @@ private:
 struct Backlog {
 	uint64 rows;  /* dead ones included */
 	uint64 pages; /* without the last */
+	bool is_dense, has_centre;
 
 	/* To be compared with pending_limit. Long vectors count once for each page that they fill. */
 	uint64 size() const { return Max(rows, pages); }
+	bool awaits_more_rows() const { return is_dense && !has_centre && size() < kFewestRowsForCentre; }
 };
+
+/* The backlog at which a merge is due. With 0, each insertion merges its own row. From half of it on, the backlog
+ * awaits no more rows. */
+uint64 pending_limit(Relation index, const Backlog &backlog);
 
 /* Reads two pages. */
 Backlog read_backlog(Relation index);

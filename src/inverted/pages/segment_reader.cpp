@@ -1,12 +1,41 @@
 /*
  * segment_reader.cpp: see segment_reader.h.
  */
+#include <algorithm>
+
 #include "inverted/pages/segment_reader.h"
 
 #include "pg/injection.h"
+#include "pg/read_ahead.h"
+#include "vecext/ivf/inspect.h"
 #include "vecext/multivector/inspect.h"
 
 namespace vecext::inverted {
+
+namespace {
+
+Status list_blocks_except(PageKind skipped, SegmentReader &reader, const Segment &segment,
+						  ArenaVector<BlockNumber> *blocks)
+{
+	struct Collector final : postings::PageVisitor {
+		ArenaVector<BlockNumber> *list;
+		PageKind skipped;
+		void visit(postings::Block block, PageKind kind) override
+		{
+			if (kind != skipped)
+				list->push_back(block);
+		}
+	} collector;
+	collector.list = blocks;
+	collector.skipped = skipped;
+	if (is_dense(reader.kind()))
+		return ivf::visit_pages(reader, segment, collector);
+	if (reader.kind() == ValueKind::kMultivector)
+		return multivector::visit_pages(reader, segment, collector);
+	return postings::visit_pages(reader, segment, collector);
+}
+
+} /* namespace */
 
 SegmentReader::SegmentReader(Relation index, const MetaPage &meta, BufferAccessStrategy strategy)
 	: index_(index), kind_(meta.kind()), blocks_(meta.blocks), strategy_(strategy),
@@ -45,16 +74,31 @@ void SegmentReader::prefetch(postings::Block block, size_t offset) noexcept
 	__builtin_prefetch(page + BLCKSZ - sizeof(PageStamp));
 }
 
+void SegmentReader::expect_reads()
+{
+	static pg::RecentReads reads;
+	waits_for_disk_ = reads.any();
+	if (waits_for_disk_)
+		recent_ = nullptr;
+}
+
+void SegmentReader::read_ahead(std::span<postings::Block> blocks)
+{
+	blocks = blocks.first(blocks.size() -
+						  std::ranges::remove_if(blocks, [&](BlockNumber block) { return block >= blocks_; }).size());
+	for (size_t first = 0; first < blocks.size(); first += pg::kMostReadAhead)
+		pg::read_ahead(index_, blocks.subspan(first, std::min<size_t>(pg::kMostReadAhead, blocks.size() - first)),
+					   nullptr);
+}
+
 Status list_blocks(SegmentReader &reader, const Segment &segment, ArenaVector<BlockNumber> *blocks)
 {
-	struct Collector final : postings::PageVisitor {
-		ArenaVector<BlockNumber> *list;
-		void visit(postings::Block block, PageKind) override { list->push_back(block); }
-	} collector;
-	collector.list = blocks;
-	if (reader.kind() == ValueKind::kMultivector)
-		return multivector::visit_pages(reader, segment, collector);
-	return postings::visit_pages(reader, segment, collector);
+	return list_blocks_except(kMetaPage, reader, segment, blocks);
+}
+
+Status list_hot_blocks(SegmentReader &reader, const Segment &segment, ArenaVector<BlockNumber> *blocks)
+{
+	return list_blocks_except(is_dense(reader.kind()) ? PageKind::kCodes : kMetaPage, reader, segment, blocks);
 }
 
 } /* namespace vecext::inverted */

@@ -17,6 +17,12 @@ public:
 	const uint8_t *read(uint64_t segment, postings::Block block, PageKind kind) override;
 	void release() override;
 	void prefetch(postings::Block block, size_t offset) noexcept override;
+	bool waits_for_disk() override { return waits_for_disk_; }
+	void read_ahead(std::span<postings::Block> blocks) override;
+
+	/* For a search that may read far more than shared buffers hold. If this backend has read pages lately, each
+	 * access counts as a use of its buffer, and read_ahead() is asked for. */
+	void expect_reads();
 
 	ValueKind kind() const { return kind_; }
 	/* The block that was asked for last, or InvalidBlockNumber. */
@@ -28,12 +34,16 @@ private:
 	uint64 blocks_;
 	BufferAccessStrategy strategy_;
 	pg::RecentBuffers *recent_;
+	bool waits_for_disk_ = false;
 	Buffer buffer_ = InvalidBuffer;
 	BlockNumber last_block_ = InvalidBlockNumber;
 };
 
 /* Appends the blocks of a segment to `blocks`. Of sparse vectors it reads nearly all of them. */
 Status list_blocks(SegmentReader &reader, const Segment &segment, ArenaVector<BlockNumber> *blocks);
+
+/* The same without the fine codes of dense vectors, of which a search reads only a few. */
+Status list_hot_blocks(SegmentReader &reader, const Segment &segment, ArenaVector<BlockNumber> *blocks);
 
 /* A copy of a page of a row map. */
 struct RowMapPage {

@@ -7,7 +7,7 @@
  * PostgreSQL charges a sort one operator for each distance, though that may take a microsecond.
  * To compare like with like, an operator here also stands for the work of one distance.
  * A text query is taken to read a tenth as many postings as there are texts.
- * Multivectors have their own estimate, cost_max_sim_scan().
+ * Multivectors and dense vectors have their own estimates.
  */
 #include <algorithm>
 #include <cmath>
@@ -16,6 +16,7 @@
 
 #include "inverted/pages/indexed_value.h"
 #include "inverted/pages/pending.h"
+#include "pages/heap_values.h"
 
 extern "C" {
 #include "catalog/pg_type_d.h"
@@ -165,7 +166,28 @@ void cost_max_sim_scan(const IndexOptInfo *info, Cost *startup_cost, Cost *total
 	*total_cost = *startup_cost + (passing - compared) * kOperatorsPerCodes * cpu_operator_cost;
 }
 
+/* Ranking the lists and scanning a few of them both grow as the root of the rows. */
+void cost_dense_scan(const IndexOptInfo *info, Cost *startup_cost, Cost *total_cost, double *pages)
+{
+	constexpr double kOperatorsPerRoot = 30;
+	const double rows = std::max(info->tuples, 1.0);
+	*pages = std::min<double>(info->pages, std::sqrt(rows));
+	*startup_cost = (kOperatorsToOpen + kOperatorsPerRoot * std::sqrt(rows)) * cpu_operator_cost;
+	*total_cost = *startup_cost + rows * kOperatorsPerRow * cpu_operator_cost;
+}
+
 } /* namespace */
+
+Cost uncounted_distance_cost(const IndexOptInfo *info)
+{
+	constexpr double kDimensionsPerOperator = 256;
+	Relation index = index_open(info->indexoid, NoLock); /* the planner holds a lock */
+	const MetaPage meta = read_meta(index);
+	index_close(index, NoLock);
+	const auto dimensions = static_cast<double>(meta.dimensions);
+	return dimensions / kDimensionsPerOperator * cpu_operator_cost +
+		   pages::detoasting_cost(info->rel, dimensions * (meta.kind() == ValueKind::kHalfDense ? 2 : 4));
+}
 
 Node *resolved_operand(PlannerInfo *root, Node *operand)
 {
@@ -203,6 +225,8 @@ void inverted_cost_estimate(PlannerInfo *root, IndexPath *path, double, Cost *st
 	}
 	if (kind == ValueKind::kMultivector)
 		return cost_max_sim_scan(info, startup_cost, total_cost, pages);
+	if (is_dense(kind))
+		return cost_dense_scan(info, startup_cost, total_cost, pages);
 	const double rows = conditions == NIL ? info->tuples : *selectivity * info->rel->tuples;
 	const PassSize pass = size_of_pass(path, rows);
 	*pages = 2 * pass.lookups + pass.postings / kPostingsPerPage;

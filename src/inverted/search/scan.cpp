@@ -8,9 +8,9 @@
 
 #include "candidates/index_scan.h"
 #include "inverted/search/cost.h"
-#include "inverted/search/max_sim_search.h"
 #include "inverted/search/postings_source.h"
 #include "inverted/search/retry.h"
+#include "inverted/search/shortlist_search.h"
 #include "pg/snapshot_age.h"
 
 extern "C" {
@@ -131,10 +131,8 @@ candidates::CandidateSource *open_source(IndexScanDesc scan, candidates::Ordered
 		elog(ERROR, "cannot scan inverted index without exactly one order");
 	Relation index = scan->indexRelation;
 	const NullableDatum query = table.begin(scan);
-	if (opclass_traits(index).kind == ValueKind::kMultivector) {
-		const MaxSimOptions options = {table.k > 0 ? table.k : kUsualMaxSimRows, {}, false};
-		return candidates::create<MaxSimSearch>(index, query, options, table, table.stats);
-	}
+	if (has_codes(opclass_traits(index).kind))
+		return ShortlistSearch::open(index, query, {table.k > 0 ? table.k : kUsualShortlistRows}, table, table.stats);
 	const Datum *operand = scan->numberOfKeys > 0 ? &scan->keyData->sk_argument : nullptr;
 	CandidateStream *stream = CandidateStream::open(index, table.snapshot, query, operand, table.stats);
 	stream->start({});

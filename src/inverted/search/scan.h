@@ -1,7 +1,7 @@
 /*
  * scan.h: the index scans for ORDER BY column <op> query, and for the conditions @@ and &&.
  *
- * Of sparse vectors and texts it returns every row, in the order of a sort. Of multivectors it may miss some.
+ * Of sparse vectors and texts it returns every row, in the order of a sort. Of other values it may miss some.
  */
 #pragma once
 

@@ -17,18 +17,31 @@ constexpr uint32 kMostPieceElements =
 
 constexpr Size kElementBytes = PendingPiece::kElementBytes;
 
+/* Empty for sparse vectors, texts, NULL, and a dense vector that has no distance. */
+std::span<const uint8> coded_bytes_of(const ValueContent &value)
+{
+	const DenseContent &dense = value.dense;
+	if (!value.is_dense())
+		return {value.codes.bytes, value.codes.size()};
+	if (!dense.code.empty() || dense.kind == ivf::RowKind::kZero)
+		return dense.code;
+	return {reinterpret_cast<const uint8 *>(dense.values.data()), dense.values.size_bytes()};
+}
+
 /* Cuts a row into the pieces that pending pages hold. */
 class RowCutter {
 public:
 	RowCutter(postings::Row row, const IndexedValue &value, const MetaPage &meta)
-		: value_(value), words_(meta.has_vocabulary() ? value.words : "")
+		: value_(value), codes_(coded_bytes_of(value)), words_(meta.has_vocabulary() ? value.words : "")
 	{
 		using postings::RowEntry;
 		RowEntry entry = {row.block, row.offset};
 		if (value.vector.count == 0 && !has_codes())
 			entry.bits |= value.is_null() ? RowEntry::kNull : RowEntry::kEmpty;
 		postings::write_row(piece_.row, 0, entry);
-		piece_.total = has_codes() ? value.codes.dimensions : value.vector.count;
+		piece_.total = has_codes() ? value.dimensions : value.vector.count;
+		if (has_codes() && value.is_dense() && value.dense.code.empty())
+			piece_.first = PendingPiece::kFloats;
 	}
 
 	bool is_done() const { return is_done_; }
@@ -82,12 +95,12 @@ private:
 	}
 
 	static Size room_on(Page page) { return postings::kPageBytes - content_size(page); }
-	bool has_codes() const { return value_.codes.rows > 0; }
+	bool has_codes() const { return !codes_.empty(); }
 	Size elements_left() const
 	{
 		if (!has_codes())
 			return value_.vector.count - piece_.first;
-		return (sizeof(CodePiece) + value_.codes.size() - code_bytes_ + kElementBytes - 1) / kElementBytes;
+		return (sizeof(CodePiece) + codes_.size() - code_bytes_ + kElementBytes - 1) / kElementBytes;
 	}
 
 	void put_elements(Page page)
@@ -99,16 +112,17 @@ private:
 
 	void put_codes(Page page)
 	{
-		const CodePiece part = {code_bytes_, static_cast<uint32>(value_.codes.size())};
+		const CodePiece part = {code_bytes_, static_cast<uint32>(codes_.size())};
 		const Size room = piece_.count * kElementBytes - sizeof part, size = Min(room, part.total - part.first);
 		const uint8 zeros[kElementBytes] = {};
 		append_content(page, &part, sizeof part);
-		append_content(page, value_.codes.bytes + part.first, size);
+		append_content(page, codes_.data() + part.first, size);
 		append_content(page, zeros, room - size);
 		code_bytes_ += size;
 	}
 
 	const IndexedValue &value_;
+	std::span<const uint8> codes_;
 	std::string_view words_; /* not yet written */
 	uint16 word_pieces_ = 0;
 	PendingPiece piece_ = {};

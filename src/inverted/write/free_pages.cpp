@@ -7,6 +7,7 @@ extern "C" {
 #include "storage/freespace.h"
 }
 
+#include "inverted/pages/centre.h"
 #include "inverted/pages/segment_reader.h"
 #include "pages/free_space.h"
 #include "pages/inspect.h"
@@ -22,6 +23,8 @@ bool is_unused_page(Page page, const MetaPage &meta)
 		return true;
 	const PageStamp &stamp = *stamp_of(page);
 	if (stamp.page_id != kPageId || stamp.kind == kMetaPage)
+		return false;
+	if (stamp.kind == kCentrePage && stamp.number == meta.centre.number)
 		return false;
 	if (stamp.kind == kPendingPage)
 		return stamp.number < meta.retired_head.number;
@@ -119,7 +122,7 @@ PageCounts count_pages(Relation index)
 		counts.free += GetRecordedFreeSpace(index, block) > 0;
 	}
 	const MetaPage meta = read_meta(index);
-	counts.segments = pages_of(meta.segments);
+	counts.segments = pages_of(meta.segments) + centre_pages(meta);
 	counts.pending = meta.tail.number - meta.head.number + 1;
 	counts.retired = pages_of(meta.retired) + (meta.head.number - meta.retired_head.number);
 	return counts;

@@ -6,6 +6,7 @@
 #include "inverted/pages/options.h"
 #include "inverted/pages/pending.h"
 #include "inverted/pages/segment_reader.h"
+#include "inverted/write/dense_builder.h"
 #include "inverted/write/free_pages.h"
 #include "inverted/write/scratch_pages.h"
 #include "inverted/write/segment_builder.h"
@@ -73,6 +74,18 @@ public:
 		return merged.value();
 	}
 
+	/* Writes the rows of the builder together with those of `inputs`. These are read once, through a ring. */
+	Segment merge(const SegmentList &inputs, DenseBuilder &builder)
+	{
+		BufferAccessStrategy ring = inputs.count > 0 ? GetAccessStrategy(BAS_BULKREAD) : nullptr;
+		SegmentReader reader(index_, read_meta(index_), ring);
+		for (const Segment &input : inputs.all()) {
+			builder.add_segment(reader, input);
+			report_progress();
+		}
+		return builder.write(*this, number_);
+	}
+
 	/* Replaces `inputs` by `segment`, and calls edit(MetaPage &) in the same WAL record. */
 	template <class Edit> void publish(const Segment &segment, const SegmentList &inputs, Edit edit)
 	{
@@ -132,7 +145,7 @@ private:
 		PAUSE_POINT("inverted_compact");
 		if (on_progress_ != nullptr)
 			on_progress_(index_);
-		if (read_backlog(index_).size() >= option_pending_limit(index_))
+		if (const Backlog backlog = read_backlog(index_); backlog.size() >= pending_limit(index_, backlog))
 			flush_beside(index_, inputs_);
 	}
 
@@ -153,7 +166,7 @@ template <class Work> void in_merge_context(Work work)
 }
 
 /* Returns the number of rows read. Killed rows stay, because a standby may still see them. */
-uint64 fill_builder(SegmentBuilder &builder, PendingReader &reader)
+template <class Builder> uint64 fill_builder(Builder &builder, PendingReader &reader)
 {
 	uint64 rows = 0;
 	for (PendingRow row; !builder.is_full() && reader.next(&row); rows++) {
@@ -163,27 +176,35 @@ uint64 fill_builder(SegmentBuilder &builder, PendingReader &reader)
 	return rows;
 }
 
-Segment write_flush(SegmentWriter &writer, SegmentBuilder &builder, const SegmentList &inputs, Size memory)
+Size quarter_of_memory()
+{
+	return static_cast<Size>(maintenance_work_mem) * 1024 / 4;
+}
+
+Segment write_flush(SegmentWriter &writer, SegmentBuilder &builder, const SegmentList &inputs)
 {
 	if (inputs.count == 0)
 		return builder.write(writer, writer.number(), SegmentUse::kSearched);
-	ScratchPages scratch(memory);
+	ScratchPages scratch(quarter_of_memory());
 	const postings::MergeInput fresh = {&scratch, builder.write(scratch, 0, SegmentUse::kTemporary)};
 	const Segment segment = writer.merge(inputs, &fresh);
 	scratch.close();
 	return segment;
 }
 
+Segment write_flush(SegmentWriter &writer, DenseBuilder &builder, const SegmentList &inputs)
+{
+	return writer.merge(inputs, builder);
+}
+
 struct Flushed {
 	uint64 read = 0, moved = 0;
 };
 
-/* Flushes as many rows as maintenance_work_mem holds. */
-void flush_once(Relation index, const SegmentList &claimed, Flushed *total)
+/* Flushes as many rows as the builder takes. */
+template <class Builder>
+void flush_into(Builder &builder, Relation index, const MetaPage &before, const SegmentList &claimed, Flushed *total)
 {
-	const Size quarter = static_cast<Size>(maintenance_work_mem) * 1024 / 4;
-	const MetaPage before = read_meta(index);
-	SegmentBuilder builder(pg::context_arena(CurrentMemoryContext), traits_of(before), 3 * quarter);
 	PendingReader reader(index, before);
 	const uint64 rows = fill_builder(builder, reader);
 	raise_if_damaged(index, reader.status());
@@ -192,17 +213,40 @@ void flush_once(Relation index, const SegmentList &claimed, Flushed *total)
 	total->read += rows;
 	total->moved += builder.documents();
 
-	const SegmentList inputs = choose_for_flush(before.segments, claimed, builder.documents());
+	const SegmentList inputs = choose_for_flush(before.segments, claimed, builder.documents(), before.kind());
 	SegmentWriter writer(index, kFlush);
-	writer.publish(write_flush(writer, builder, inputs, quarter), inputs, [&](MetaPage &meta) {
+	writer.publish(write_flush(writer, builder, inputs), inputs, [&](MetaPage &meta) {
 		meta.head = reader.position();
 		meta.merged_rows += rows;
+		if constexpr (std::is_same_v<Builder, DenseBuilder>)
+			builder.publish_centre(meta);
 	});
+}
+
+void flush_once(Relation index, const SegmentList &claimed, Flushed *total)
+{
+	const MetaPage before = read_meta(index);
+	if (is_dense(before.kind())) {
+		DenseBuilder builder(index, before);
+		flush_into(builder, index, before, claimed, total);
+	} else {
+		SegmentBuilder builder(pg::context_arena(CurrentMemoryContext), traits_of(before), 3 * quarter_of_memory());
+		flush_into(builder, index, before, claimed, total);
+	}
+}
+
+Segment write_compaction(CompactionWriter &writer, Relation index, const MetaPage &meta, const SegmentList &inputs)
+{
+	if (!is_dense(meta.kind()))
+		return writer.merge(inputs, nullptr);
+	DenseBuilder builder(index, meta);
+	return writer.merge(inputs, builder);
 }
 
 uint64 flush_beside(Relation index, const SegmentList &claimed)
 {
-	const uint64 rows = read_backlog(index).rows;
+	const Backlog backlog = read_backlog(index);
+	const uint64 rows = backlog.awaits_more_rows() ? 0 : backlog.rows;
 	Flushed total;
 	while (total.read < rows && pages::has_room_to_merge())
 		in_merge_context([&] { flush_once(index, claimed, &total); });
@@ -222,7 +266,8 @@ void compact_segments(Relation index, CompactionGoal goal, void (*on_progress)(R
 	if (read_meta(index).writing[kCompaction] != 0)
 		recover_pages(index);
 	for (uint32 round = 0; round < kMaxSegments; round++) {
-		const SegmentList segments = read_meta(index).segments, inputs = choose_for_compaction(segments, goal);
+		const MetaPage meta = read_meta(index);
+		const SegmentList inputs = choose_for_compaction(meta.segments, goal, meta.kind());
 		uint64 input_pages = 0;
 		for (const Segment &input : inputs.all())
 			input_pages += input.pages;
@@ -230,9 +275,9 @@ void compact_segments(Relation index, CompactionGoal goal, void (*on_progress)(R
 			return;
 		in_merge_context([&] {
 			CompactionWriter writer(index, inputs, on_progress);
-			writer.publish(writer.merge(inputs, nullptr), inputs, [](MetaPage &) {});
+			writer.publish(write_compaction(writer, index, meta, inputs), inputs, [](MetaPage &) {});
 		});
-		if (inputs.count == segments.count)
+		if (inputs.count == meta.segments.count && goal == CompactionGoal::kOneSegment)
 			goal = CompactionGoal::kBalance;
 	}
 }

@@ -12,7 +12,8 @@
 
 namespace vecext::inverted {
 
-/* Flushes the rows that are pending at the call. Returns how many it moved, without removed ones. */
+/* Flushes the rows that are pending at the call. Returns how many it moved, without removed ones. Dense
+ * vectors stay pending until there are enough for a centre. */
 uint64 flush_pending(Relation index);
 
 /* Merges segments until the goal is reached. That can take long, so it also flushes the rows that

@@ -5,6 +5,8 @@
 
 #include "inverted/write/merge_policy.h"
 
+#include "vecext/ivf/build.h"
+
 namespace vecext::inverted {
 
 namespace {
@@ -13,14 +15,18 @@ namespace {
 constexpr uint64 kMostFlushPages = 1024;
 /* A segment is rewritten when more than one row in so many is dead. */
 constexpr uint32 kRowsPerDeadRow = 5;
+/* A flush of dense vectors takes only the segments that smaller flushes than usual have left. */
+constexpr uint32 kLeastKeptRows = 1024;
 
 struct MergeGroup {
+	ValueKind kind;
 	SegmentList list = {};
 	uint64 rows = 0, pages = 0;
 
 	bool has_room(const Segment &segment) const
 	{
-		return list.count < kMaxSegments - 1 && rows + live_rows(segment) <= postings::kMaxDocuments;
+		return list.count < kMaxSegments - 1 &&
+			   rows + live_rows(segment) <= (is_dense(kind) ? ivf::kFullSegmentRows : postings::kMaxDocuments);
 	}
 	bool attracts(const Segment &segment) const { return live_rows(segment) <= 2 * rows; }
 	void add(const Segment &segment)
@@ -32,7 +38,8 @@ struct MergeGroup {
 	bool is_worthwhile(CompactionGoal goal) const
 	{
 		const Segment &only = list.entries[0];
-		return list.count > 1 || only.dead > (goal == CompactionGoal::kBalance ? only.documents / kRowsPerDeadRow : 0);
+		return list.count > 1 ||
+			   only.dead > (goal != CompactionGoal::kOneSegment ? only.documents / kRowsPerDeadRow : 0);
 	}
 };
 
@@ -44,31 +51,53 @@ SegmentList smallest_first(SegmentList list)
 	return list;
 }
 
+/* The most of the smallest segments that grow enough by their merge. Otherwise one that has many dead rows. */
+SegmentList choose_similar(const SegmentList &sorted, ValueKind kind)
+{
+	constexpr double kLeastGrowth = 3.5;
+	MergeGroup group = {kind}, best = {kind};
+	for (const Segment &segment : sorted.all()) {
+		if (!group.has_room(segment))
+			break;
+		group.add(segment);
+		if (static_cast<double>(group.rows) >= kLeastGrowth * live_rows(segment) ||
+			group.rows > ivf::kFullSegmentRows * 3 / 4)
+			best = group.list.count > 1 ? group : best;
+	}
+	for (const Segment &segment : sorted.all())
+		if (best.list.count == 0 && segment.dead > segment.documents / kRowsPerDeadRow)
+			best.add(segment);
+	return best.list;
+}
+
 } /* namespace */
 
-SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &claimed, uint64 rows)
+SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &claimed, uint64 rows, ValueKind kind)
 {
 	const SegmentList sorted = smallest_first(segments);
-	MergeGroup group;
+	MergeGroup group = {kind};
 	group.rows = rows;
 	for (const Segment &segment : sorted.all()) {
 		const bool needs_slot = segments.count == kMaxSegments && group.list.count == 0;
-		const bool is_cheap = group.attracts(segment) && group.pages + segment.pages <= kMostFlushPages;
+		const bool is_cheap = group.attracts(segment) && group.pages + segment.pages <= kMostFlushPages &&
+							  (!is_dense(kind) || live_rows(segment) < kLeastKeptRows);
 		if (claimed.find(segment.number) == nullptr && (needs_slot || is_cheap))
 			group.add(segment);
 	}
 	return group.list;
 }
 
-SegmentList choose_for_compaction(const SegmentList &segments, CompactionGoal goal)
+SegmentList choose_for_compaction(const SegmentList &segments, CompactionGoal goal, ValueKind kind)
 {
 	const SegmentList sorted = smallest_first(segments);
-	MergeGroup group;
+	if (goal == CompactionGoal::kKeepPace && is_dense(kind))
+		return choose_similar(sorted, kind);
+	MergeGroup group = {kind};
 	for (const Segment &segment : sorted.all()) {
-		if (!group.has_room(segment) || (goal == CompactionGoal::kBalance && !group.attracts(segment))) {
+		if (!group.has_room(segment) || (goal != CompactionGoal::kOneSegment && !group.attracts(segment))) {
 			if (group.is_worthwhile(goal))
 				break;
-			group = {};
+			group = {kind};
 		}
 		group.add(segment);
 	}

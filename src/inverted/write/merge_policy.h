@@ -3,6 +3,9 @@
  *
  * A segment joins a merge if it has at most twice as many live rows as the merge has so far. At
  * rest, each segment is therefore more than twice as large as the next smaller one.
+ *
+ * Dense vectors are clustered anew in each merge. So while rows are inserted, their segments are merged only when the
+ * result is about four times as large as the largest.
  */
 #pragma once
 
@@ -12,11 +15,12 @@ namespace vecext::inverted {
 
 /* The small segments that join `rows` pending rows. Those in `claimed` are left alone. If every
  * slot is in use, it returns at least one segment, however large. */
-SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &claimed, uint64 rows);
+SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &claimed, uint64 rows, ValueKind kind);
 
-enum class CompactionGoal { kBalance, kOneSegment };
+/* kKeepPace is for merges beside insertions. It differs from kBalance only for dense vectors. */
+enum class CompactionGoal { kKeepPace, kBalance, kOneSegment };
 
 /* Empty if the goal is reached. It never takes all kMaxSegments, so a flush can always make room. */
-SegmentList choose_for_compaction(const SegmentList &segments, CompactionGoal goal);
+SegmentList choose_for_compaction(const SegmentList &segments, CompactionGoal goal, ValueKind kind);
 
 } /* namespace vecext::inverted */

@@ -61,7 +61,7 @@ bool has_overlap(Node *node, void *context)
 bool gives_bitmap(PlannerInfo *root, IndexOptInfo *index, const RestrictInfo *served)
 {
 	if (!is_exact_inverted(index))
-		return index->amhasgetbitmap && !is_max_sim(index);
+		return index->amhasgetbitmap && !is_approximate_inverted(index);
 	OverlapSearch search = {root, index};
 	return (served == nullptr || match_overlap(root, index, served->clause) == nullptr) &&
 		   has_overlap(reinterpret_cast<Node *>(extract_actual_clauses(index->rel->baserestrictinfo, false)), &search);

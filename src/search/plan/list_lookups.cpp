@@ -66,7 +66,7 @@ bool has_graph(const RangeTblEntry *source)
 	relation_close(table, NoLock);
 	ListCell *cell;
 	foreach (cell, indexes)
-		if (is_hnsw_index(lfirst_oid(cell)))
+		if (is_graph_or_lists(lfirst_oid(cell)))
 			return true;
 	return false;
 }

@@ -10,6 +10,7 @@ extern "C" {
 }
 
 #include "search/plan/query_level.h"
+#include "search/plan/search_goal.h"
 
 namespace vecext::search {
 
@@ -31,7 +32,7 @@ bool may_read_all(PlannerInfo *root, Index relation)
 
 double estimate_share(PlannerInfo *root, const DistanceRange &range)
 {
-	if (hides_rows(root) || !may_read_all(root, range.form.index->rel->relid))
+	if (!is_hnsw(range.form.index) || hides_rows(root) || !may_read_all(root, range.form.index->rel->relid))
 		return hnsw::kUnknownShare;
 	Node *bound = estimate_expression_value(root, reinterpret_cast<Node *>(range.bound));
 	if (!IsA(bound, Const) || castNode(Const, bound)->constisnull)

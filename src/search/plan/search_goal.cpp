@@ -7,11 +7,14 @@ extern "C" {
 #include "access/htup_details.h"
 #include "catalog/pg_class.h"
 #include "utils/datum.h"
+#include "utils/lsyscache.h"
 #include "utils/syscache.h"
 }
 
 #include "search/plan/rows_wanted.h"
 #include "hnsw/access_method.h"
+#include "hnsw/cost.h"
+#include "inverted/access_method.h"
 #include "inverted/pages/options.h"
 #include "inverted/search/cost.h"
 
@@ -23,6 +26,17 @@ bool is_inverted(const IndexOptInfo *index)
 {
 	return reinterpret_cast<void *>(index->amcostestimate) ==
 		   reinterpret_cast<void *>(inverted::inverted_cost_estimate);
+}
+
+ambuild_function build_function_of(Oid index)
+{
+	HeapTuple tuple = SearchSysCache1(RELOID, ObjectIdGetDatum(index));
+	if (!HeapTupleIsValid(tuple))
+		return nullptr;
+	const Oid access_method = reinterpret_cast<Form_pg_class>(GETSTRUCT(tuple))->relam;
+	ReleaseSysCache(tuple);
+	const IndexAmRoutine *routine = GetIndexAmRoutineByAmId(access_method, true);
+	return routine != nullptr ? routine->ambuild : nullptr;
 }
 
 /* Constants may differ in their type modifier alone. */
@@ -85,22 +99,42 @@ bool is_hnsw_method(Oid access_method)
 
 bool is_hnsw_index(Oid index)
 {
-	HeapTuple tuple = SearchSysCache1(RELOID, ObjectIdGetDatum(index));
-	if (!HeapTupleIsValid(tuple))
-		return false;
-	const Oid access_method = reinterpret_cast<Form_pg_class>(GETSTRUCT(tuple))->relam;
-	ReleaseSysCache(tuple);
-	return is_hnsw_method(access_method);
+	return build_function_of(index) == hnsw::hnsw_build;
+}
+
+bool is_graph_or_lists(Oid index)
+{
+	const ambuild_function build = build_function_of(index);
+	Oid family = InvalidOid, type = InvalidOid;
+	return build == hnsw::hnsw_build ||
+		   (build == inverted::inverted_build &&
+			get_opclass_opfamily_and_input_type(get_index_column_opclass(index, 1), &family, &type) &&
+			inverted::is_dense(inverted::opclass_traits(family, type).kind));
 }
 
 bool is_exact_inverted(const IndexOptInfo *index)
 {
-	return is_inverted(index) && !is_max_sim(index);
+	return is_inverted(index) && !inverted::has_codes(inverted::opclass_traits(index).kind);
 }
 
 bool is_max_sim(const IndexOptInfo *index)
 {
 	return is_inverted(index) && inverted::opclass_traits(index).kind == inverted::ValueKind::kMultivector;
+}
+
+bool is_dense_lists(const IndexOptInfo *index)
+{
+	return is_inverted(index) && inverted::is_dense(inverted::opclass_traits(index).kind);
+}
+
+bool is_approximate_inverted(const IndexOptInfo *index)
+{
+	return is_inverted(index) && inverted::has_codes(inverted::opclass_traits(index).kind);
+}
+
+Cost uncounted_distance_cost(PlannerInfo *root, const IndexOptInfo *index)
+{
+	return is_hnsw(index) ? hnsw::uncounted_distance_cost(root, index) : inverted::uncounted_distance_cost(index);
 }
 
 List *usable_indexes(const RelOptInfo *rel, bool (*is_of_kind)(const IndexOptInfo *))

@@ -31,14 +31,25 @@ bool is_hnsw(const IndexOptInfo *index);
 bool is_hnsw_method(Oid access_method);
 /* False for an index that does not exist, like those that some extensions only imagine. */
 bool is_hnsw_index(Oid index);
-/* The two kinds of inverted indexes. */
+/* The same for an hnsw index or an inverted index of dense vectors. */
+bool is_graph_or_lists(Oid index);
+/* The kinds of inverted indexes. */
 bool is_exact_inverted(const IndexOptInfo *index);
 bool is_max_sim(const IndexOptInfo *index);
+bool is_dense_lists(const IndexOptInfo *index);
+bool is_approximate_inverted(const IndexOptInfo *index); /* either of the last two */
+inline bool is_graph_or_lists(const IndexOptInfo *index)
+{
+	return is_hnsw(index) || is_dense_lists(index);
+}
 /* Whether a search may miss rows. */
 inline bool is_approximate(const IndexOptInfo *index)
 {
-	return is_hnsw(index) || is_max_sim(index);
+	return is_hnsw(index) || is_approximate_inverted(index);
 }
+
+/* For such a graph or lists: what the distance of a row of the table costs beyond what PostgreSQL counts. */
+Cost uncounted_distance_cost(PlannerInfo *root, const IndexOptInfo *index);
 
 /* The indexes of one kind that can serve a scan of `rel`, as IndexOptInfo. */
 List *usable_indexes(const RelOptInfo *rel, bool (*is_of_kind)(const IndexOptInfo *));

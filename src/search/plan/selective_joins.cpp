@@ -10,7 +10,6 @@ extern "C" {
 #include "optimizer/optimizer.h"
 }
 
-#include "hnsw/cost.h"
 #include "search/plan/rows_wanted.h"
 #include "search/plan/vector_plan.h"
 
@@ -35,7 +34,7 @@ SearchedRows searched_rows(const PlannerInfo *root)
 		ListCell *cell;
 		foreach (cell, paths) {
 			const auto *path = static_cast<const Path *>(lfirst(cell));
-			if (is_ordered_graph_path(path) && is_hnsw(index_of_path(path))) {
+			if (is_ordered_graph_path(path) && is_graph_or_lists(index_of_path(path))) {
 				searched = {searched.rows + rel->rows, index_of_path(path)};
 				break;
 			}
@@ -82,7 +81,7 @@ void prefer_sort_after_join(PlannerInfo *root, const RelOptInfo *joined, RelOptI
 	if (sort == nullptr || searched.index == nullptr || searched.rows < kLeastRowsPerJoined * joined->rows)
 		return;
 	const double read = searched.rows * std::min(likely_rows_wanted(root, joined) / std::max(joined->rows, 1.0), 1.0);
-	const Cost sorting = sort->total_cost + joined->rows * hnsw::uncounted_distance_cost(root, searched.index);
+	const Cost sorting = sort->total_cost + joined->rows * uncounted_distance_cost(root, searched.index);
 	if (sorting < read * kOperatorsPerLateRow * cpu_operator_cost)
 		ordered->pathlist = list_make1(sort);
 }

@@ -13,7 +13,6 @@ extern "C" {
 #include "utils/selfuncs.h"
 }
 
-#include "hnsw/cost.h"
 #include "search/plan/list_conditions.h"
 
 namespace vecext::search {
@@ -105,7 +104,7 @@ bool depends_on_lists(PlannerInfo *root, const SearchGoal &goal, const FilterPat
 	/* At the cost of one whole scan, it would also undercut the sort of a narrow join. */
 	const bool is_comparable = filter.bitmap != nullptr || bms_membership(root->all_baserels) == BMS_SINGLETON;
 	const bool has_own_lists = list_length(filter.lists) > list_length(filter.implied);
-	if (!has_own_lists || !is_comparable || !is_hnsw(goal.form.index) || !goal.ordered)
+	if (!has_own_lists || !is_comparable || !is_graph_or_lists(goal.form.index) || !goal.ordered)
 		return false;
 	const RelOptInfo *rel = goal.form.index->rel;
 	List *const others = without_lists(filter.lists, rel->baserestrictinfo);
@@ -127,8 +126,8 @@ Cost cheapest_scan(PlannerInfo *root, const Path *path)
  * after their merge, so there the node costs no more than its own scan of the table. */
 bool outlasts_pending_rows(const PlannerInfo *root, const SearchGoal &goal)
 {
-	return plan_cache_mode == PLAN_CACHE_MODE_FORCE_GENERIC_PLAN && goal.ordered && is_hnsw(goal.form.index) &&
-		   bms_membership(root->all_baserels) == BMS_SINGLETON;
+	return plan_cache_mode == PLAN_CACHE_MODE_FORCE_GENERIC_PLAN && goal.ordered &&
+		   is_graph_or_lists(goal.form.index) && bms_membership(root->all_baserels) == BMS_SINGLETON;
 }
 
 /* Makes a share of the rows cost no more than `most`. The planner interpolates between startup and total. */
@@ -195,7 +194,7 @@ void count_cost_of_range(PlannerInfo *root, const SearchGoal &goal)
 {
 	RestrictInfo *condition = goal.condition;
 	const RelOptInfo *rel = goal.form.index->rel;
-	const Cost uncounted = hnsw::uncounted_distance_cost(root, goal.form.index);
+	const Cost uncounted = uncounted_distance_cost(root, goal.form.index);
 	cost_qual_eval_node(&condition->eval_cost, reinterpret_cast<Node *>(condition->clause), root);
 	condition->eval_cost.per_tuple += uncounted;
 	charge_paths(rel->pathlist, condition, uncounted);

@@ -150,7 +150,7 @@ List *searchable_conditions(PlannerInfo *root, RelOptInfo *rel)
 bool is_worth_it(const PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &goal, Ordering ordering)
 {
 	const bool part_is_read = root->tuple_fraction > 0;
-	if (ordering == Ordering::kNearest || (ordering == Ordering::kForced && is_max_sim(goal.form.index)))
+	if (ordering == Ordering::kNearest || (ordering == Ordering::kForced && is_approximate_inverted(goal.form.index)))
 		return true;
 	/* A cursor starts sooner than over a sort, and allows WHERE CURRENT OF. */
 	if (ordering == Ordering::kExact)
@@ -301,7 +301,7 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 		SearchGoal *goal = goal_at(cell);
 		goal->reach = reach_of_order(*goal, ranges);
 		goal->may_miss = may_miss;
-		const bool is_exact_if_forced = goal->ranged || is_max_sim(goal->form.index);
+		const bool is_exact_if_forced = goal->ranged || is_approximate_inverted(goal->form.index);
 		goal->all_rows = ordering == Ordering::kExact || (ordering == Ordering::kForced && is_exact_if_forced);
 		goal->outer = rel->lateral_relids;
 		if (is_worth_it(root, rel, *goal, ordering) || (goal->ranged && may_miss))

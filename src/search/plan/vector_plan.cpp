@@ -215,8 +215,8 @@ List *tests_of(const SearchGoal &goal, const List *clauses, const List *volatile
 		if (info->pseudoconstant)
 			continue;
 		int test = kTestOnTable;
-		/* A bound on MaxSim is too costly to test on each candidate. */
-		if (info == goal.condition && is_max_sim(index))
+		/* Testing a bound on each candidate would measure them all. */
+		if (info == goal.condition && is_approximate_inverted(index))
 			test |= kTestOnResult;
 		else if (!is_true_of_index(index, info) && info != goal.overlap)
 			test |= kTestOnIndex;

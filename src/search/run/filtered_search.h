@@ -22,6 +22,7 @@ namespace vecext::search {
 SearchMethod *create_graph_method(FilteredSearch &search);    /* hnsw */
 SearchMethod *create_postings_method(FilteredSearch &search); /* inverted, of sparse vectors or texts */
 SearchMethod *create_max_sim_method(FilteredSearch &search);  /* inverted, of multivectors */
+SearchMethod *create_dense_method(FilteredSearch &search);    /* inverted, of dense vectors */
 
 /* Before the first batch over an hnsw index: an SQL distance that no row comes before, if that is cheap to tell. */
 std::optional<double> bound_graph_search(const FilteredSearch &search);

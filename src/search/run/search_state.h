@@ -55,7 +55,7 @@ struct SearchPlan {
 	ExprState *quals;     /* the conditions on rows; null: there are none */
 	ExprState *filter;    /* those that not all rows of the index pass; null: there are none */
 	ExprState *rest;      /* those that the bitmap leaves; null: none */
-	ExprState *on_result; /* a bound on MaxSim, which `filter` lacks; or null */
+	ExprState *on_result; /* a bound on the distance, which `filter` lacks; or null */
 };
 
 /* The rows that may pass, by other indexes. */

@@ -84,7 +84,7 @@ List *quals_with(const VectorScanState *state, int test)
 }
 
 /* Subplans must not be begun twice: each would hash its rows for itself. Then all quals
- * are tested wherever some are, except that a bound on MaxSim costs more than that. */
+ * are tested wherever some are, except that a bound that is left for the result costs more than that. */
 void init_quals(VectorScanState *scan)
 {
 	FilteredSearch *search = &scan->search;
@@ -155,7 +155,10 @@ SearchMethod *create_method(VectorScanState *state)
 {
 	if (!state->plan.inverted)
 		return create_graph_method(state->search);
-	if (inverted::opclass_traits(state->search.plan.index).kind == inverted::ValueKind::kMultivector)
+	const inverted::ValueKind kind = inverted::opclass_traits(state->search.plan.index).kind;
+	if (inverted::is_dense(kind))
+		return create_dense_method(state->search);
+	if (kind == inverted::ValueKind::kMultivector)
 		return create_max_sim_method(state->search);
 	return create_postings_method(state->search);
 }

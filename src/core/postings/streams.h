@@ -8,11 +8,7 @@
 #include "core/postings/segment_writer.h"
 #include "core/postings/tree.h"
 
-namespace vecext::multivector {
-
-using postings::Block;
-using postings::kPageBytes;
-using postings::PageKind;
+namespace vecext::postings {
 
 struct Stream {
 	uint64_t bytes;
@@ -21,12 +17,12 @@ struct Stream {
 	uint16_t unused;
 
 	uint64_t pages() const { return bytes / kPageBytes + (bytes % kPageBytes != 0 ? 1 : 0); }
-	postings::Subtree tree() const { return postings::numbered_tree(root, pages()); }
+	Subtree tree() const { return numbered_tree(root, pages()); }
 };
 
 class StreamWriter {
 public:
-	StreamWriter(Arena arena, postings::SegmentWriter &segment, PageKind kind);
+	StreamWriter(Arena arena, SegmentWriter &segment, PageKind kind);
 
 	void append(const void *bytes, size_t size);
 	Stream finish();
@@ -34,18 +30,18 @@ public:
 private:
 	void write_page(size_t size);
 
-	postings::SegmentWriter *segment_;
+	SegmentWriter *segment_;
 	PageKind kind_;
 	uint64_t bytes_ = 0;
-	ArenaVector<postings::Child> leaves_;
+	ArenaVector<Child> leaves_;
 	uint8_t *page_;
 };
 
 /* Its functions return copies, which are aligned to 8 bytes and last until the next call. They return
- * null after a failure, which the source has recorded. */
+ * null or false after a failure, which the source has recorded. */
 class StreamReader {
 public:
-	StreamReader(Arena arena, postings::Source &source, const Stream &stream);
+	StreamReader(Arena arena, Source &source, const Stream &stream);
 
 	/* `size` is at least 1. */
 	const uint8_t *read(uint64_t offset, size_t size) { return load(offset, size, size); }
@@ -59,19 +55,28 @@ public:
 		return load(offset, size, size + (kPageBytes - (offset + size) % kPageBytes) % kPageBytes);
 	}
 
-	/* Gives the buffer back to the arena. */
-	void close() { arena_.release(buffer_); }
+	/* Appends the blocks that hold these bytes. It reads only branches. */
+	bool list_blocks(uint64_t offset, size_t size, ArenaVector<Block> &blocks);
+
+	/* Gives its buffers back to the arena. */
+	void close()
+	{
+		arena_.release(buffer_);
+		arena_.release(root_);
+	}
 
 private:
 	const uint8_t *load(uint64_t offset, size_t needed, size_t wanted);
-	bool copy_from_page(uint64_t offset, size_t size, uint8_t *to);
+	bool find_branch(uint64_t page, Block &block);
 
 	Arena arena_;
-	postings::Source *source_;
+	Source *source_;
 	Stream stream_;
+	BranchPage *root_ = nullptr; /* a copy, if the tree has two levels of branches */
+	ArenaVector<Block> blocks_;  /* of the bytes that are being loaded */
 	uint8_t *buffer_ = nullptr;
 	size_t capacity_ = 0, loaded_ = 0;
 	uint64_t first_ = 0;
 };
 
-} /* namespace vecext::multivector */
+} /* namespace vecext::postings */

@@ -1,0 +1,144 @@
+/* list_writer.cpp: see list_writer.h. */
+#include "core/ivf/list_writer.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "core/quantizer/state.h"
+#include "core/quantizer/vectors.h"
+
+namespace vecext::ivf {
+namespace {
+
+/* By theorem 3.2 of Gao and Long (SIGMOD 2024), for signs that have the cosine 0.8 to their vector. */
+constexpr float kUsualError = 0.3F;
+/* A row that is within a third of its length from the mean shares most of its levels with the mean's code. Their
+ * difference is then far from random, and its signs say little. The scales of its two codes tell such a row. */
+constexpr float kErrorOfCloseRows = 1.5F, kCloseScale = 5;
+
+float squared_distance(const float *a, const float *b, size_t size)
+{
+	return ordered_sum(size, [=](size_t d) { return (a[d] - b[d]) * (a[d] - b[d]); });
+}
+
+} /* namespace */
+
+/* The fine estimate is base + add - weight * <q, x>, and <q, x> = <q, mean> + <q, x - mean>. */
+CodeFactors encode_entry(const Coder &coder, const uint8_t *fine_code, const float *mean, float *scratch,
+						 uint64_t *bits)
+{
+	const uint32_t padded = coder.padded();
+	coder.widen(fine_code, scratch);
+	for (uint32_t d = 0; d < padded; d++)
+		scratch[d] -= mean[d];
+	const CodeFactors product =
+		encode_residual(Metric::kInnerProduct, 1, padded, scratch, mean, ordered_dot(scratch, mean, padded), bits);
+	const float weight = coder.product_weight();
+	return {factors_of_code(fine_code, padded).add + weight * product.add, weight * product.scale};
+}
+
+ListWriter::ListWriter(Arena arena, const Coder &coder, postings::SegmentWriter &segment, CodeArray sample)
+	: coder_(&coder), sizes_(coder.dimensions()), heads_(arena, segment, PageKind::kCentroids),
+	  blocks_(arena, segment, PageKind::kLists), segment_mean_(arena.allocate<float>(coder.padded())),
+	  mean_(arena.allocate<float>(coder.padded())), point_(arena.allocate<float>(coder.padded())),
+	  centre_(arena.allocate<float>(coder.padded())), head_(arena.allocate<uint8_t>(sizes_.code)),
+	  bits_(arena.allocate<uint64_t>(coder.padded() / 64)),
+	  block_(arena.allocate<uint64_t>(sizes_.block_codes / sizeof(uint64_t)))
+{
+	lengths_.init(arena, 0);
+	coder.quantizer().rotation.apply(coder.quantizer().state->centre(), centre_);
+	std::fill_n(segment_mean_, coder.padded(), 0.0F);
+	find_mean(sample, mean_);
+	std::copy_n(mean_, coder.padded(), segment_mean_);
+	write_head({});
+}
+
+void ListWriter::add_list(const uint8_t *records, size_t count)
+{
+	const size_t stride = sizeof(EntryRecord) + sizes_.code;
+	const float spread = find_mean({records + sizeof(EntryRecord), stride, count}, mean_);
+	const auto blocks = static_cast<uint32_t>((count + kBlockSlots - 1) / kBlockSlots);
+	ListHead head = head_for(spread, blocks);
+	for (size_t first = 0; first < count; first += kBlockSlots)
+		if (write_block(records + first * stride, std::min<size_t>(count - first, kBlockSlots)))
+			head.error = kErrorOfCloseRows;
+	write_head(head);
+	next_block_ += blocks;
+	lists_++;
+}
+
+void ListWriter::finish(SegmentHeader &header)
+{
+	header.heads = heads_.finish();
+	header.lists = blocks_.finish();
+}
+
+/* The scale of a code is nearly proportional to the row's distance from the centre. */
+float ListWriter::find_mean(CodeArray codes, float *mean)
+{
+	const uint32_t padded = coder_->padded();
+	const auto length_of = [&](size_t i) { return -factors_of_code(codes[i], padded).scale; };
+	lengths_.clear();
+	for (size_t i = 0; i < codes.count; i++)
+		lengths_.push_back(length_of(i));
+	float *median = lengths_.begin() + codes.count / 2;
+	std::ranges::nth_element(lengths_, median);
+	const float longest = kOutlierFactor * *median;
+	const float share = 1 / static_cast<float>(std::ranges::count_if(lengths_, [&](float x) { return x <= longest; }));
+	float spread = 0;
+	std::fill_n(mean, padded, 0.0F);
+	for (size_t i = 0; i < codes.count; i++) {
+		if (length_of(i) > longest)
+			continue;
+		coder_->widen(codes[i], point_);
+		spread += share * squared_distance(point_, segment_mean_, padded);
+		for (uint32_t d = 0; d < padded; d++)
+			mean[d] += share * point_[d];
+	}
+	coder_->encode_point(mean, head_);
+	return spread;
+}
+
+/* The mean of a wide list is short, so it would be near to every query. A list is ranked by the point in the
+ * direction of its mean that lies as far out as its rows. */
+ListHead ListWriter::head_for(float spread, uint32_t blocks)
+{
+	constexpr float kMostStretch = 16;
+	const uint32_t padded = coder_->padded();
+	const float stretch = bounded(std::sqrt(spread / squared_distance(mean_, segment_mean_, padded)), kMostStretch);
+	for (uint32_t d = 0; d < padded; d++)
+		point_[d] = segment_mean_[d] + stretch * (mean_[d] - segment_mean_[d]);
+	const float offset = coder_->metric() == Metric::kInnerProduct ? -ordered_dot(point_, centre_, padded)
+																   : ordered_dot(point_, point_, padded);
+	return {next_block_, blocks, ordered_dot(mean_, mean_, padded), offset, stretch, kUsualError};
+}
+
+void ListWriter::write_head(const ListHead &head)
+{
+	heads_.append(head_, sizes_.code);
+	heads_.append(&head, sizeof head);
+}
+
+bool ListWriter::write_block(const uint8_t *records, size_t count)
+{
+	BlockEntries entries = {};
+	bool has_close_row = false;
+	std::ranges::fill(entries.add, HUGE_VALF);
+	memset(block_, 0, sizes_.block_codes);
+	for (uint32_t slot = 0; slot < count; slot++, records += sizeof(EntryRecord) + sizes_.code) {
+		const auto record = read_as<EntryRecord>(records);
+		const CodeFactors factors = encode_entry(*coder_, records + sizeof record, mean_, point_, bits_);
+		store_code(block_, slot, bits_, coder_->padded(), 1);
+		has_close_row |= factors.scale > kCloseScale * factors_of_code(records + sizeof record, coder_->padded()).scale;
+		entries.add[slot] = factors.add;
+		entries.scale[slot] = factors.scale;
+		entries.documents[slot] = record.document;
+		const Row row = postings::read_row(record.row, 0).row();
+		postings::write_row(entries.rows, slot, {row.block, row.offset});
+	}
+	blocks_.append(block_, sizes_.block_codes);
+	blocks_.append(&entries, sizeof entries);
+	return has_close_row;
+}
+
+} /* namespace vecext::ivf */

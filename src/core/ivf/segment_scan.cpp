@@ -1,0 +1,180 @@
+/* segment_scan.cpp: see segment_scan.h. */
+#include "core/ivf/segment_scan.h"
+
+#include <algorithm>
+#include <bit>
+#include <cmath>
+#include <new>
+
+#include "core/quantizer/vectors.h"
+
+namespace vecext::ivf {
+namespace {
+
+/* Copies of this size stay in the first cache while they are scanned. */
+constexpr size_t kBytesAtOnce = 32768;
+
+constexpr auto ranks_later = [](const auto &a, const auto &b) { return a.key > b.key; };
+
+} /* namespace */
+
+bool SegmentScan::open(const Query *query)
+{
+	query_ = query;
+	waiting_.init(arena_, 0);
+	ahead_.init(arena_, 0);
+	if (!segment_.read_header(query != nullptr ? query->coder() : nullptr))
+		return false;
+	if (query == nullptr || segment_.coded_documents() == 0)
+		return true;
+	if (query->coder() == nullptr)
+		return segment_.source.corrupt("it has lists, but the index has no centre");
+	lists_ = new (arena_.allocate<StreamReader>(1)) StreamReader(arena_, segment_.source, segment_.header.lists);
+	codes_ = new (arena_.allocate<StreamReader>(1)) StreamReader(arena_, segment_.source, segment_.header.codes);
+	const size_t words = segment_.coded_documents() / 64 + 1;
+	met_ = arena_.allocate<uint64_t>(words);
+	std::fill_n(met_, words, 0);
+	return rank_lists();
+}
+
+bool SegmentScan::rank_lists()
+{
+	constexpr uint32_t kMostHeads = 256;
+	const Sizes &sizes = segment_.sizes;
+	const uint32_t heads = segment_.source.segment().terms + 1;
+	const auto at_once = static_cast<uint32_t>(std::min<size_t>(2 * kBytesAtOnce / sizes.head, kMostHeads));
+	const float weight = query_->coder()->product_weight();
+	StreamReader reader(arena_, segment_.source, segment_.header.heads);
+	waiting_.reserve(heads);
+	float products[kMostHeads], segment_product = 0;
+	for (uint32_t first = 0; first < heads; first += at_once) {
+		const uint32_t count = std::min(at_once, heads - first);
+		const uint8_t *bytes = reader.read(first * sizes.head, count * sizes.head);
+		if (bytes == nullptr)
+			return false;
+		query_->products(bytes, sizes.head, count, products);
+		if (first == 0)
+			segment_product = products[0];
+		for (uint32_t i = first == 0 ? 1 : 0; i < count; i++) {
+			const auto head = read_as<ListHead>(bytes + i * sizes.head + sizes.code);
+			const float key = bounded(head.offset - head.stretch * weight * (products[i] - segment_product));
+			waiting_.push_back({key, products[i], head.mean_square, head.error, head.first_block, head.blocks});
+		}
+	}
+	reader.close();
+	std::ranges::make_heap(waiting_, ranks_later);
+	return true;
+}
+
+bool SegmentScan::scan(uint32_t count, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near)
+{
+	for (uint32_t i = 0; i < count; i++) {
+		std::ranges::pop_heap(waiting_, ranks_later);
+		waiting_.pop_back();
+	}
+	const std::span<const RankedList> lists(waiting_.end(), count);
+	if (postings::PageReader &reader = segment_.source.reader(); reader.waits_for_disk()) {
+		ahead_.clear();
+		for (const RankedList &list : lists)
+			if (!lists_->list_blocks(list.first_block * segment_.sizes.block, list.blocks * segment_.sizes.block,
+									 ahead_))
+				return false;
+		reader.read_ahead(ahead_);
+	}
+	scanned_ += count;
+	return std::ranges::all_of(lists, [&](const RankedList &list) { return scan_list(list, bounds, test, near); });
+}
+
+/* The rounding of the query makes errors as if it were farther from the list's mean. Scales are negative. */
+bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near)
+{
+	constexpr float kRoundingPerStep = 0.48F;
+	const Sizes &sizes = segment_.sizes;
+	const CodeQuery &coarse = query_->coarse();
+	const float length = query_->fine().norm, rounding = kRoundingPerStep * coarse.step;
+	const float square = std::max(length * length + list.mean_square - 2 * list.product, 0.0F);
+	const float error = -list.error * std::sqrt(square + rounding * rounding * static_cast<float>(coarse.padded));
+	const float base = query_->fine().base - query_->coder()->product_weight() * list.product;
+	const float slack = bounds.deviations * error;
+	const size_t at_once = std::max<size_t>(2 * kBytesAtOnce / sizes.block, 1);
+	const uint8_t *block = nullptr;
+	for (uint64_t i = 0; i < list.blocks; i++, block += sizes.block) {
+		if (i % at_once == 0) {
+			block = lists_->read((list.first_block + i) * sizes.block,
+								 std::min<uint64_t>(at_once, list.blocks - i) * sizes.block);
+			if (block == nullptr)
+				return false;
+		}
+		const auto &entries = *reinterpret_cast<const BlockEntries *>(block + sizes.block_codes);
+		float estimates[kBlockSlots];
+		scan_code_block(coarse, reinterpret_cast<const uint64_t *>(block), entries.add, entries.scale, estimates);
+		uint32_t nearer = 0;
+		for (uint32_t slot = 0; slot < kBlockSlots; slot++)
+			nearer += base + estimates[slot] - slack * entries.scale[slot] < bounds.limit ? 1 : 0;
+		for (uint32_t slot = 0; nearer > 0 && slot < kBlockSlots; slot++) {
+			if (!(base + estimates[slot] - slack * entries.scale[slot] < bounds.limit))
+				continue;
+			nearer--;
+			const uint32_t document = entries.documents[slot];
+			const Row row = postings::read_row(entries.rows, slot).row();
+			if (document >= segment_.coded_documents() || row.offset == 0)
+				return segment_.source.corrupt("an entry has no document");
+			if (!test.may_pass(row) || is_met(document))
+				continue;
+			near.push_back({0, 0, row, document, place_, false, false});
+			near.back().set_estimate({bounded(base + estimates[slot]), bounded(error * entries.scale[slot], 1e37F)},
+									 bounds.deviations);
+		}
+	}
+	blocks_scanned_ += list.blocks;
+	return true;
+}
+
+/* Afterwards it is. */
+bool SegmentScan::is_met(uint32_t document)
+{
+	uint64_t &word = met_[document / 64];
+	const uint64_t bit = uint64_t{1} << document % 64;
+	return (std::exchange(word, word | bit) & bit) != 0;
+}
+
+bool SegmentScan::estimate(uint32_t document, Estimate &estimate)
+{
+	const uint8_t *code = codes_->read(document * segment_.sizes.code, segment_.sizes.code);
+	if (code != nullptr)
+		estimate = query_->of_code(code);
+	return code != nullptr;
+}
+
+bool SegmentScan::read_codes_ahead(std::span<const NearEntry> entries)
+{
+	postings::PageReader &reader = segment_.source.reader();
+	if (codes_ == nullptr || !reader.waits_for_disk())
+		return true;
+	ahead_.clear();
+	for (const NearEntry &entry : entries)
+		if (entry.segment == place_ && !entry.is_fine &&
+			!codes_->list_blocks(entry.document * segment_.sizes.code, segment_.sizes.code, ahead_))
+			return false;
+	reader.read_ahead(ahead_);
+	return true;
+}
+
+bool SegmentScan::find_row(uint32_t document, RowEntry &entry, RowPlace &place)
+{
+	Source &source = segment_.source;
+	if (map_blocks_ == nullptr) {
+		auto *blocks = arena_.allocate<Block>(postings::row_map_pages(source.segment()));
+		if (!postings::list_row_map_blocks(source, blocks))
+			return false;
+		map_blocks_ = blocks;
+	}
+	place = {source.segment().number, map_blocks_[document / postings::kRowsPerPage],
+			 document % postings::kRowsPerPage};
+	return source.with_page(place.map_block, PageKind::kRowMap, [&](const uint8_t *content) {
+		entry = postings::read_row(content, place.slot);
+		return true;
+	});
+}
+
+} /* namespace vecext::ivf */

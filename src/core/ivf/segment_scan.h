@@ -1,0 +1,76 @@
+/* segment_scan.h: one segment during a search: its lists in the order of their promise, its fine codes and its rows. */
+#pragma once
+
+#include "core/ivf/format.h"
+#include "vecext/ivf/search.h"
+
+namespace vecext::ivf {
+
+/* A row that is near enough to be kept. Distances are those of the graph. */
+struct NearEntry {
+	float lower, upper; /* a likely lower bound; the estimate plus one standard deviation */
+	Row row;
+	uint32_t document; /* or the number of a pending row */
+	uint8_t segment;   /* its place in the search */
+	bool is_fine, has_passed;
+
+	void set_estimate(Estimate estimate, float deviations)
+	{
+		lower = estimate.distance - deviations * estimate.error;
+		upper = estimate.distance + estimate.error;
+	}
+};
+
+struct ScanBounds {
+	float limit; /* entries whose lower bound is not below it are dropped */
+	float deviations;
+};
+
+/* Functions that return false have left the reason in the status. */
+class SegmentScan {
+public:
+	SegmentScan(Arena arena, postings::PageReader &reader, const Segment &segment, Status &status, uint8_t place)
+		: arena_(arena), segment_(reader, segment, status), place_(place)
+	{
+	}
+
+	/* With a query, it ranks the lists. */
+	bool open(const Query *query);
+	const OpenSegment &segment() const { return segment_; }
+
+	uint32_t lists_scanned() const { return scanned_; }
+	uint32_t lists_left() const { return waiting_.size(); }
+	uint64_t codes_scanned() const { return blocks_scanned_ * kBlockSlots; }
+
+	/* Scans the next `count` lists, and appends their near entries that may pass. It gives a document only once. */
+	bool scan(uint32_t count, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near);
+
+	bool estimate(uint32_t document, Estimate &estimate);
+	/* For the entries of this segment that have no fine estimate yet. */
+	bool read_codes_ahead(std::span<const NearEntry> entries);
+	bool find_row(uint32_t document, RowEntry &entry, RowPlace &place);
+
+private:
+	struct RankedList {
+		float key, product, mean_square, error;
+		uint32_t first_block, blocks;
+	};
+
+	bool rank_lists();
+	bool scan_list(const RankedList &list, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near);
+	bool is_met(uint32_t document);
+
+	Arena arena_;
+	OpenSegment segment_;
+	uint8_t place_;
+	const Query *query_ = nullptr;
+	StreamReader *lists_ = nullptr, *codes_ = nullptr;
+	ArenaVector<RankedList> waiting_; /* a heap */
+	uint32_t scanned_ = 0;
+	uint64_t blocks_scanned_ = 0;
+	uint64_t *met_ = nullptr; /* a bit for each coded document */
+	Block *map_blocks_ = nullptr;
+	ArenaVector<Block> ahead_;
+};
+
+} /* namespace vecext::ivf */

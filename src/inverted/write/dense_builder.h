@@ -1,0 +1,66 @@
+/*
+ * dense_builder.h: makes one segment of dense vectors, from rows and from other segments. If the index has no centre
+ * yet, it learns one from its first rows.
+ *
+ * It keeps within maintenance_work_mem, and puts the rest into a temporary file. Its memory is that of the current
+ * context, which must stay current. An error may jump over it.
+ */
+#pragma once
+
+#include "inverted/pages/indexed_value.h"
+#include "inverted/write/scratch_pages.h"
+#include "vecext/ivf/build.h"
+
+namespace vecext::inverted {
+
+class DenseBuilder {
+public:
+	/* Nobody else may give the index a centre meanwhile, unless this builder gets no floats. */
+	DenseBuilder(Relation index, const MetaPage &meta);
+	DenseBuilder(const DenseBuilder &) = delete;
+
+	void add(postings::Row row, const ValueContent &value, bool is_null);
+	void add_segment(postings::PageReader &reader, const Segment &segment);
+	uint64 documents() const { return rows_->documents() + waiting_rows_.size(); }
+	bool is_full() const { return documents() >= ivf::kFullSegmentRows; }
+
+	/* If too few vectors have come for a centre, calls take(row, value) for each, and leaves them out. */
+	template <class Take> void give_back_few_vectors(Take take)
+	{
+		if (waiting_rows_.size() >= kFewestRowsForCentre)
+			return;
+		for (uint32 i = 0; i < waiting_rows_.size(); i++)
+			take(waiting_rows_[i], IndexedValue{{.dense = {waiting_values(i)}}, dimensions_});
+		waiting_rows_.clear();
+	}
+
+	/* Ends the builder. A segment without documents has no pages. */
+	Segment write(postings::PageWriter &writer, uint64 number);
+	/* Call it in the change of the metapage that publishes the segment. */
+	void publish_centre(MetaPage &meta) const;
+
+private:
+	std::span<const float> waiting_values(uint32 i) const
+	{
+		return {waiting_values_.begin() + Size{i} * dimensions_, dimensions_};
+	}
+	void add_values(postings::Row row, std::span<const float> values);
+	void learn_centre();
+
+	Relation index_;
+	Metric metric_;
+	Size memory_ = Size{1024} * maintenance_work_mem;
+	ScratchPages scratch_{memory_ / 4};
+	ivf::Builder *rows_;
+	const ivf::Coder *coder_;
+	uint8 *code_ = nullptr;
+
+	/* The rows that a new centre is learned from. */
+	uint32 dimensions_ = 0;
+	ArenaVector<postings::Row> waiting_rows_;
+	ArenaVector<float> waiting_values_;
+	std::span<uint8> new_centre_;
+	CentrePlace written_centre_ = {};
+};
+
+} /* namespace vecext::inverted */
