@@ -526,7 +526,8 @@ void say_that_memory_is_short(const Build *build)
 {
 	ereport(NOTICE, (errmsg("hnsw graph no longer fits into maintenance_work_mem after %.0f tuples", build->rows),
 					 errdetail("Building goes on in temporary files, which takes more time."),
-					 errhint("To build all of it in memory, set maintenance_work_mem to about %.0f MB.",
+					 errhint("To build all of it in memory, set maintenance_work_mem to about %.0f MB. "
+							 "For a table that is much larger than memory, consider USING inverted.",
 							 memory_for_all(build))));
 }
 
@@ -666,7 +667,8 @@ IndexBuildResult *hnsw_build(Relation heap, Relation index, IndexInfo *index_inf
 	pages::place_at_commit(pages::placement_of(index));
 	if (is_ivfflat(index))
 		ereport(NOTICE, (errmsg("index \"%s\" is built as hnsw", RelationGetRelationName(index)),
-						 errdetail("vecext serves \"ivfflat\" by its hnsw access method, which has no lists.")));
+						 errdetail("vecext serves \"ivfflat\" by its hnsw access method, which has no lists."),
+						 errhint("For a table that is much larger than memory, consider USING inverted.")));
 	forget_models(index);
 	drop_copy(find_entry(index)); /* TRUNCATE may use a file again */
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw build", ALLOCSET_DEFAULT_SIZES);

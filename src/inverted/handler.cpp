@@ -26,7 +26,7 @@ bool inverted_property(Oid, int column, IndexAMProperty property, const char *, 
 
 bool inverted_validate(Oid opclass)
 {
-	return pages::validate_opclass(opclass, kMethod, kDistanceStrategy, kOptionsProc, kOverlapStrategy);
+	return pages::validate_opclass(opclass, kMethod, kExamplesStrategy, kOptionsProc, kOverlapStrategy);
 }
 
 } /* namespace */

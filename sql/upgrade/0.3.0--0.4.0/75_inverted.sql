@@ -23,25 +23,31 @@ BEGIN
 
 	CREATE OPERATOR CLASS vector_l2_ops FOR TYPE vector USING inverted AS
 		OPERATOR 1 <-> (vector, vector) FOR ORDER BY float_ops,
+		OPERATOR 2 <-> (vector, vecquery) FOR ORDER BY float_ops,
 		FUNCTION 1 inverted_vector_l2_traits(internal);
 
 	CREATE OPERATOR CLASS vector_ip_ops FOR TYPE vector USING inverted AS
 		OPERATOR 1 <#> (vector, vector) FOR ORDER BY float_ops,
+		OPERATOR 2 <#> (vector, vecquery) FOR ORDER BY float_ops,
 		FUNCTION 1 inverted_vector_ip_traits(internal);
 
 	CREATE OPERATOR CLASS vector_cosine_ops FOR TYPE vector USING inverted AS
 		OPERATOR 1 <=> (vector, vector) FOR ORDER BY float_ops,
+		OPERATOR 2 <=> (vector, vecquery) FOR ORDER BY float_ops,
 		FUNCTION 1 inverted_vector_cosine_traits(internal);
 
 	CREATE OPERATOR CLASS halfvec_l2_ops FOR TYPE halfvec USING inverted AS
 		OPERATOR 1 <-> (halfvec, halfvec) FOR ORDER BY float_ops,
+		OPERATOR 2 <-> (halfvec, vecquery) FOR ORDER BY float_ops,
 		FUNCTION 1 inverted_halfvec_l2_traits(internal);
 
 	CREATE OPERATOR CLASS halfvec_ip_ops FOR TYPE halfvec USING inverted AS
 		OPERATOR 1 <#> (halfvec, halfvec) FOR ORDER BY float_ops,
+		OPERATOR 2 <#> (halfvec, vecquery) FOR ORDER BY float_ops,
 		FUNCTION 1 inverted_halfvec_ip_traits(internal);
 
 	CREATE OPERATOR CLASS halfvec_cosine_ops FOR TYPE halfvec USING inverted AS
 		OPERATOR 1 <=> (halfvec, halfvec) FOR ORDER BY float_ops,
+		OPERATOR 2 <=> (halfvec, vecquery) FOR ORDER BY float_ops,
 		FUNCTION 1 inverted_halfvec_cosine_traits(internal);
 END $$;

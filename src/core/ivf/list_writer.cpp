@@ -100,12 +100,24 @@ float ListWriter::find_mean(CodeArray codes, float *mean)
 }
 
 /* The mean of a wide list is short, so it would be near to every query. A list is ranked by the point in the
- * direction of its mean that lies as far out as its rows. */
+ * direction of its mean that lies as far out as its rows. By cosine that is on the unit sphere. Otherwise the
+ * lengths of these points would decide the order for a query that is far from all rows. */
 ListHead ListWriter::head_for(float spread, uint32_t blocks)
 {
 	constexpr float kMostStretch = 16;
 	const uint32_t padded = coder_->padded();
-	const float stretch = bounded(std::sqrt(spread / squared_distance(mean_, segment_mean_, padded)), kMostStretch);
+	const float square = squared_distance(mean_, segment_mean_, padded);
+	float stretch = std::sqrt(spread / square);
+	if (coder_->metric() == Metric::kCosine) {
+		float outward = 0, room = 1;
+		for (uint32_t d = 0; d < padded; d++) {
+			const float start = centre_[d] + segment_mean_[d];
+			outward += start * (mean_[d] - segment_mean_[d]);
+			room -= start * start;
+		}
+		stretch = (std::sqrt(outward * outward + square * std::max(room, 0.0F)) - outward) / square;
+	}
+	stretch = bounded(stretch, kMostStretch);
 	for (uint32_t d = 0; d < padded; d++)
 		point_[d] = segment_mean_[d] + stretch * (mean_[d] - segment_mean_[d]);
 	const float offset = coder_->metric() == Metric::kInnerProduct ? -ordered_dot(point_, centre_, padded)

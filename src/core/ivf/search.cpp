@@ -139,7 +139,7 @@ private:
 			SegmentScan &segment = *segments_[i];
 			if (segment.lists_left() == 0)
 				continue;
-			if (segment.lists_scanned() == 0)
+			if (segment.lists_scanned() == 0 || segment.is_tied(deviations_) || segment.is_among_near_rows())
 				return &segment;
 			const double lists = segment.lists_scanned();
 			const double share = segment.segment().coded_documents() / coded_documents_;

@@ -40,10 +40,13 @@ bool SegmentScan::open(const Query *query)
 bool SegmentScan::rank_lists()
 {
 	constexpr uint32_t kMostHeads = 256;
+	constexpr float kErrorOfFourBits = 0.1F;
 	const Sizes &sizes = segment_.sizes;
 	const uint32_t heads = segment_.source.segment().terms + 1;
 	const auto at_once = static_cast<uint32_t>(std::min<size_t>(2 * kBytesAtOnce / sizes.head, kMostHeads));
 	const float weight = query_->coder()->product_weight();
+	const float unit_doubt =
+		kErrorOfFourBits * weight * query_->fine().norm / std::sqrt(static_cast<float>(query_->coarse().padded));
 	StreamReader reader(arena_, segment_.source, segment_.header.heads);
 	waiting_.reserve(heads);
 	float products[kMostHeads], segment_product = 0;
@@ -58,12 +61,20 @@ bool SegmentScan::rank_lists()
 		for (uint32_t i = first == 0 ? 1 : 0; i < count; i++) {
 			const auto head = read_as<ListHead>(bytes + i * sizes.head + sizes.code);
 			const float key = bounded(head.offset - head.stretch * weight * (products[i] - segment_product));
-			waiting_.push_back({key, products[i], head.mean_square, head.error, head.first_block, head.blocks});
+			const float doubt = bounded(unit_doubt * head.stretch * std::sqrt(head.mean_square));
+			waiting_.push_back({key, doubt, products[i], head.mean_square, head.error, head.first_block, head.blocks});
 		}
 	}
 	reader.close();
 	std::ranges::make_heap(waiting_, ranks_later);
+	if (!waiting_.empty())
+		first_ = waiting_[0];
 	return true;
+}
+
+bool SegmentScan::is_tied(float deviations) const
+{
+	return waiting_[0].key - first_.key < deviations * (waiting_[0].doubt + first_.doubt);
 }
 
 bool SegmentScan::scan(uint32_t count, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near)
@@ -98,6 +109,7 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 	const float slack = bounds.deviations * error;
 	const size_t at_once = std::max<size_t>(2 * kBytesAtOnce / sizes.block, 1);
 	const uint8_t *block = nullptr;
+	uint64_t leads = 0;
 	for (uint64_t i = 0; i < list.blocks; i++, block += sizes.block) {
 		if (i % at_once == 0) {
 			block = lists_->read((list.first_block + i) * sizes.block,
@@ -115,6 +127,7 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 			if (!(base + estimates[slot] - slack * entries.scale[slot] < bounds.limit))
 				continue;
 			nearer--;
+			leads += base + estimates[slot] + error * entries.scale[slot] < bounds.limit ? 1 : 0;
 			const uint32_t document = entries.documents[slot];
 			const Row row = postings::read_row(entries.rows, slot).row();
 			if (document >= segment_.coded_documents() || row.offset == 0)
@@ -127,6 +140,8 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 		}
 	}
 	blocks_scanned_ += list.blocks;
+	if (leads > list.blocks * kBlockSlots / 4)
+		last_near_list_ = scanned_;
 	return true;
 }
 

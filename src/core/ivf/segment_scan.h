@@ -40,6 +40,10 @@ public:
 
 	uint32_t lists_scanned() const { return scanned_; }
 	uint32_t lists_left() const { return waiting_.size(); }
+	/* Whether the next list could as well have been the first, given the errors of their coded means. */
+	bool is_tied(float deviations) const;
+	/* Whether a list in the later half of the scan had many entries that would lead, if they passed the test. */
+	bool is_among_near_rows() const { return scanned_ < 2 * last_near_list_; }
 	uint64_t codes_scanned() const { return blocks_scanned_ * kBlockSlots; }
 
 	/* Scans the next `count` lists, and appends their near entries that may pass. It gives a document only once. */
@@ -52,7 +56,8 @@ public:
 
 private:
 	struct RankedList {
-		float key, product, mean_square, error;
+		float key, doubt; /* the latter is a standard deviation of the former */
+		float product, mean_square, error;
 		uint32_t first_block, blocks;
 	};
 
@@ -66,7 +71,8 @@ private:
 	const Query *query_ = nullptr;
 	StreamReader *lists_ = nullptr, *codes_ = nullptr;
 	ArenaVector<RankedList> waiting_; /* a heap */
-	uint32_t scanned_ = 0;
+	RankedList first_ = {};
+	uint32_t scanned_ = 0, last_near_list_ = 0;
 	uint64_t blocks_scanned_ = 0;
 	uint64_t *met_ = nullptr; /* a bit for each coded document */
 	Block *map_blocks_ = nullptr;

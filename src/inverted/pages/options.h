@@ -13,6 +13,7 @@
 namespace vecext::inverted {
 
 constexpr int kDistanceStrategy = 1, kOverlapStrategy = 2;
+constexpr int kExamplesStrategy = 2; /* dense column <op> vecquery, as in hnsw */
 /* This support function takes an OpclassTraits by pointer and sets it. */
 constexpr int kTraitsProc = 1;
 /* This one declares the options of a class, if it has any. */

@@ -131,8 +131,12 @@ candidates::CandidateSource *open_source(IndexScanDesc scan, candidates::Ordered
 		elog(ERROR, "cannot scan inverted index without exactly one order");
 	Relation index = scan->indexRelation;
 	const NullableDatum query = table.begin(scan);
-	if (has_codes(opclass_traits(index).kind))
-		return ShortlistSearch::open(index, query, {table.k > 0 ? table.k : kUsualShortlistRows}, table, table.stats);
+	if (has_codes(opclass_traits(index).kind)) {
+		ShortlistOptions options = {table.k > 0 ? table.k : kUsualShortlistRows};
+		if (scan->orderByData->sk_strategy == kExamplesStrategy)
+			options.by_examples = scan->orderByData->sk_func.fn_oid;
+		return ShortlistSearch::open(index, query, options, table, table.stats);
+	}
 	const Datum *operand = scan->numberOfKeys > 0 ? &scan->keyData->sk_argument : nullptr;
 	CandidateStream *stream = CandidateStream::open(index, table.snapshot, query, operand, table.stats);
 	stream->start({});

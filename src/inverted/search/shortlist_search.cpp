@@ -11,6 +11,7 @@ extern "C" {
 
 #include "inverted/pages/hints.h"
 #include "inverted/search/dense_search.h"
+#include "inverted/search/example_search.h"
 #include "inverted/search/max_sim_search.h"
 #include "inverted/search/retry.h"
 #include "pg/snapshot_age.h"
@@ -22,6 +23,8 @@ ShortlistSearch *ShortlistSearch::open(Relation index, NullableDatum query, cons
 {
 	check_search_snapshot(table.snapshot);
 	const OpclassTraits traits = opclass_traits(index);
+	if (is_dense(traits.kind) && OidIsValid(options.by_examples))
+		return candidates::create<ExampleSearch>(index, traits, query, options, table, stats);
 	if (is_dense(traits.kind))
 		return candidates::create<DenseSearch>(index, traits, query, options, table, stats);
 	return candidates::create<MaxSimSearch>(index, traits, query, options, table, stats);

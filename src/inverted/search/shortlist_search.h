@@ -20,6 +20,7 @@ struct ShortlistOptions {
 	bool few_pass = false;                      /* may_pass() leaves no more rows than inverted.candidates asks for */
 	bool many_fail = false;                     /* test() may reject many rows that may_pass() leaves */
 	const candidates::Budget *budget = nullptr; /* only searches of dense vectors ask it */
+	Oid by_examples = InvalidOid;               /* the operator's function, if the query is a vecquery */
 };
 
 class ShortlistSearch : public candidates::CandidateSource {

@@ -10,7 +10,7 @@
 #include "search/run/explain_lines.h"
 #include "search/run/filtered_search.h"
 #include "search/run/shortlist_method.h"
-#include "types/dense.h"
+#include "types/vecquery.h"
 
 namespace vecext::search {
 
@@ -25,7 +25,14 @@ private:
 	/* A scan tests about so many rows that pass, for each row wanted and beyond that. */
 	static constexpr double kPassedPerRow = 6, kPassedAnyway = 40;
 
-	double dimensions() const { return search_.query.is_null ? 0 : types::dense_from<float>(search_.query.value)->dim; }
+	double dimensions() const
+	{
+		const ScanQuery &query = search_.query;
+		if (query.is_null)
+			return 0;
+		return search_.plan.examples ? types::vecquery_from(query.value)->dim
+									 : types::dense_from<float>(query.value)->dim;
+	}
 	/* A table beyond shared buffers costs at least a system call for each page. */
 	double table_factor() const { return search_.table->is_large ? 4 : 1; }
 	double test_cost() const { return 500 * table_factor(); }

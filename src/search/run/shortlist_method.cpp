@@ -102,6 +102,7 @@ void ShortlistMethod::open_source(Strategy strategy)
 		.few_pass = steering != nullptr && few_pass(),
 		.many_fail = filter != nullptr && (steering == nullptr || plan.rest != nullptr || steering->lossy_pages > 0),
 		.budget = filter_strategy == kChooseStrategy && !seeks_nan_ ? this : nullptr,
+		.by_examples = plan.examples ? query.spec.function : InvalidOid,
 	};
 	inverted::ShortlistSearch *source = inverted::ShortlistSearch::open(plan.index, {query.value, query.is_null},
 																		options, *search_.table, search_.stats);
