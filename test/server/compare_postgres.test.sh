@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# compare_postgres.test.sh: random statements give the same rows with an hnsw index as
+# compare_postgres.test.sh: random statements give the same rows with a vector index as
 # without one (test/compare/postgres). SEED and COMPARE_SECONDS choose the run.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$(dirname "$0")/../harness/clients.sh"

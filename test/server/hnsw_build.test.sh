@@ -82,7 +82,7 @@ hnsw_clean "on pages, after a crash"
 
 layout rounded
 hnsw_table 1500
-hint=$(psql -XAtq -c "SET maintenance_work_mem = '2MB'" -c "REINDEX INDEX items_v" 2>&1 | sed -n 's/^HINT:.*maintenance_work_mem to about \([0-9]*\) MB.$/\1/p')
+hint=$(psql -XAtq -c "SET maintenance_work_mem = '2MB'" -c "REINDEX INDEX items_v" 2>&1 | sed -n 's/^HINT:.*maintenance_work_mem to about \([0-9]*\) MB.*/\1/p')
 at_least "${hint:-none}" 3 "a build beyond memory says how much it would take"
 is "$(psql -XAtq -c "SET maintenance_work_mem = '${hint:-1}MB'" -c "REINDEX INDEX items_v" 2>&1)" "" "which suffices"
 

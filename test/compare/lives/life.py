@@ -20,6 +20,8 @@ MERGES = ["pending_limit = 100000", "pending_limit = 0"]
 class Life:
     """The table is items (id, seen, v). An id is a place in `vectors`."""
 
+    method = "hnsw"
+
     def __init__(self, choices: Choices, random: Random, is_long: bool, restart_command: list[str]) -> None:
         self.choices, self.random, self.restart_command = choices, random, restart_command
         self.vectors = random_vectors(choices, random, is_long)
@@ -33,7 +35,7 @@ class Life:
         self.session.append(f"SET hnsw.debug_lean_copy = {choices.pick('lean copy', [False, True])}")
         self.target = choices.pick("target", [0, 0.9, 0.95, 0.99], plain=0.3) if is_long else 0
         if is_long:
-            self.session += ["SET vecext.measure_recall = on", f"SET hnsw.target_recall = {self.target}"]
+            self.session += ["SET vecext.measure_recall = on", f"SET {self.method}.target_recall = {self.target}"]
         self.built_with = choices.pick("share before the index", [0, 0.3, 0.9])
         self.events = self.random_events()
 
@@ -78,7 +80,7 @@ class Life:
         self.is_live[ids] = True
 
     def merge(self) -> None:
-        self.run("SELECT hnsw_merge('items_v')")
+        self.run(f"SELECT {self.method}_merge('items_v')")
 
     def delete(self, ids: np.ndarray) -> None:
         self.run("DELETE FROM items WHERE id = ANY (%s)", ids.tolist())
@@ -91,9 +93,18 @@ class Life:
             CREATE INDEX ON items (seen);
             CREATE UNLOGGED TABLE given (id int, v vector)""")
         self.load(self.built_with)
-        options = ", ".join(filter(None, ["m = 16", *self.options]))
-        self.run(f"CREATE INDEX items_v ON items USING hnsw (v vector_{self.metric}_ops) WITH ({options})")
+        options = self.index_options()
+        self.run(f"CREATE INDEX items_v ON items USING {self.method} (v vector_{self.metric}_ops) WITH ({options})")
         self.run("ANALYZE items")
+
+    def index_options(self) -> str:
+        return ", ".join(filter(None, ["m = 16", *self.options]))
+
+    def prepare_searches(self) -> None:
+        self.run("SELECT hnsw_prewarm('items_v')")
+        if self.target:  # the worker leaves small indexes alone, and may not have come yet
+            unmeasured = "hnsw_recall_stats('items_v') WHERE measured_at IS NULL OR stale"
+            self.run(f"SELECT hnsw_measure('items_v') FROM {unmeasured}")
 
     def give(self, ids: np.ndarray, values: np.ndarray) -> None:
         self.run("TRUNCATE given")
@@ -144,3 +155,15 @@ class Life:
 
     def crash(self) -> None:
         self.restart("immediate")
+
+
+class LifeWithLists(Life):
+    """The same life with an inverted index."""
+
+    method = "inverted"
+
+    def index_options(self) -> str:
+        return "pending_limit = 100000"
+
+    def prepare_searches(self) -> None:
+        """Lists have neither a copy nor a curve."""

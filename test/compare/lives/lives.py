@@ -1,9 +1,10 @@
-"""Leads tables through random lives, and holds the recall of their hnsw indexes at every stage.
+"""Leads tables through random lives, and holds the recall of their indexes at every stage.
 
 Prints TAP. The PG* variables name a server that has the extension. test/server/hnsw_lives.test.sh runs this.
 """
 
 import argparse
+import itertools
 import random
 import traceback
 from collections.abc import Iterator, Sequence
@@ -12,7 +13,7 @@ import numpy as np
 import psycopg
 import tap
 from choices import Choices, T
-from life import Life
+from life import Life, LifeWithLists
 from searches import figures_of_stage
 
 
@@ -34,8 +35,8 @@ def faults_of(life: Life) -> Iterator[str]:
             for figure in figures_of_stage(life) if life.is_live.any() else ():
                 if figure.value < figure.least:
                     yield f"stage {stage}, {event.__name__}: {figure.name}: {figure.value:.3f} < {figure.least:.3f}"
-        for (message,) in life.run("SELECT message FROM hnsw_check('items_v') WHERE level = 'error'"):
-            yield f"hnsw_check: {message}"
+        for (message,) in life.run(f"SELECT message FROM {life.method}_check('items_v') WHERE level = 'error'"):
+            yield f"{life.method}_check: {message}"
     except (AssertionError, psycopg.Error):
         yield from traceback.format_exc().splitlines()
     finally:
@@ -48,10 +49,10 @@ def main() -> None:
     parser.add_argument("--long", action="store_true", help="also draw large tables, embeddings and targets")
     parser.add_argument("--restart", nargs=argparse.REMAINDER, required=True, help="the command `pg_ctl restart`")
     arguments = parser.parse_args()
-    for seed in arguments.seeds:
+    for seed, kind in itertools.product(arguments.seeds, (Life, LifeWithLists)):
         choices = ShownChoices(seed)
-        life = Life(choices, np.random.default_rng(seed), arguments.long, arguments.restart)
-        name = f"life {seed} keeps its recall"
+        life = kind(choices, np.random.default_rng(seed), arguments.long, arguments.restart)
+        name = f"life {seed} keeps its recall with {life.method}"
         if faults := list(faults_of(life)):
             drawn = "; ".join(f"{choice}: {value}" for choice, value in choices.shown.items() if value)
             events = ", ".join(event.__name__ for event in life.events)

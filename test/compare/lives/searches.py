@@ -40,7 +40,7 @@ def answers(
     statement = f"SELECT ARRAY({nearest}) FROM given"
     plan = str(life.run(f"EXPLAIN {statement}"))
     assert "items_v" in plan, f"the search does not use the index: {plan}"
-    for run, use_copy in itertools.product(range(1, runs + 1), ("on", "off")):
+    for run, use_copy in itertools.product(range(1, runs + 1), ("on", "off") if life.method == "hnsw" else ("off",)):
         life.run(f"SET hnsw.use_copy = {use_copy}")
         yield f"copy {use_copy}, run {run}", [ids for (ids,) in life.run(statement)]
     life.run("RESET hnsw.use_copy")
@@ -96,9 +96,7 @@ def near_disturbance(life: Life, queries: np.ndarray) -> np.ndarray:
 
 
 def figures_of_stage(life: Life) -> Iterator[Figure]:
-    life.run("SELECT hnsw_prewarm('items_v')")
-    if life.target:  # the worker leaves small indexes alone, and may not have come yet
-        life.run("SELECT hnsw_measure('items_v') FROM hnsw_recall_stats('items_v') WHERE measured_at IS NULL OR stale")
+    life.prepare_searches()
     live, places = np.flatnonzero(life.is_live), np.arange(len(life.values))
     queries = life.values[life.sample(life.vectors.is_query & (live[0] <= places) & (places <= live[-1]), 100)]
     few = queries[:40]
@@ -110,10 +108,10 @@ def figures_of_stage(life: Life) -> Iterator[Figure]:
     if len(life.disturbed):
         yield from recall(life, "queries near changed rows", near_disturbance(life, few))
     if lowers_effort(life):
-        life.run("RESET hnsw.target_recall")
+        life.run(f"RESET {life.method}.target_recall")
     is_outlier = life.vectors.is_outlier
     yield from find_themselves(life, "rows", life.sample(life.is_live & ~is_outlier, 200), LEAST_FOUND_ROWS)
     if len(outliers := life.sample(life.is_live & is_outlier, 100)) >= 30:
         yield from find_themselves(life, "outliers", outliers, LEAST_FOUND_OUTLIERS)
     if lowers_effort(life):
-        life.run(f"SET hnsw.target_recall = {life.target}")
+        life.run(f"SET {life.method}.target_recall = {life.target}")

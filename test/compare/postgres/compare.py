@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs random statements on tables with an hnsw index and on equal tables without one.
+"""Runs random statements on tables with a vector index and on equal tables without one.
 
 Prints TAP. Each difference is reduced and printed as an SQL script. The PG* variables name the
 server; the user must be a superuser. The tables are made in a new database, which is dropped.
@@ -24,11 +24,11 @@ import psycopg
 from choices import Choices, reduced
 from judge import Leeway, Row, Verdict, judge_all, judge_nearest, worst
 from statements import Promise, Statement, random_policy, random_statement
-from tables import GRAPHS, HOLE, Tables, random_settings, random_tables
+from tables import GRAPHS, HOLE, LISTS, Tables, random_settings, random_tables
 
 STATEMENTS_PER_TABLE = 50
-# The choice "graph" of the tables of one round. Half of them have the default format.
-ROUND = [0, 0, 0, 1, 2, 3]
+# The choice "graph" of the tables of one round. Three have the default format, and two have lists.
+ROUND = [0, 0, 0, 1, 2, 3, 4, 4]
 LEAST_STATEMENTS = 2 * len(ROUND) * STATEMENTS_PER_TABLE
 MOST_DIFFERENCES = 5
 LEAST_MEAN_RECALL = 0.95
@@ -37,7 +37,7 @@ SESSION = ["SET jit = off", "SET max_parallel_maintenance_workers = 0", "SET max
 # Wrong statistics make PostgreSQL itself choose plans that take minutes. Such statements are counted apart.
 TIMEOUT = "statement_timeout = '3s'"
 SEARCHES = """SELECT coalesce(sum(pg_stat_get_xact_numscans(c.oid)), 0)
-    FROM pg_class c JOIN pg_am a ON a.oid = relam WHERE amname = 'hnsw'"""
+    FROM pg_class c JOIN pg_am a ON a.oid = relam WHERE amname IN ('hnsw', 'inverted')"""
 
 
 class Database:
@@ -83,6 +83,8 @@ class Database:
         """Whether the query visits nodes of that graph, and of no other."""
         with self.trial("indexed"):
             plan = "\n".join(line for (line,) in self.run([*settings, f"EXPLAIN (ANALYZE, TIMING OFF) {query}"]))
+        if graph == LISTS:
+            return re.search("Lists Scanned: [1-9]", plan) is not None
         return f"Graph: {graph}\n" in plan and re.search("Nodes Visited: [1-9]", plan) is not None
 
 
@@ -92,7 +94,7 @@ class Outcome:
     script: list[str]
     verdict: Verdict
     way: str  # "index", "table" or "timeout"
-    walked: str = ""  # one of GRAPHS, if EXPLAIN has shown it
+    walked: str = ""  # one of GRAPHS or LISTS, if EXPLAIN has shown it
 
 
 def try_case(database: Database, choices: Choices) -> Outcome:
@@ -175,6 +177,7 @@ def compare(database: Database, seed: int, seconds: float) -> list[tuple[bool, s
         *((mean >= LEAST_MEAN_RECALL, f"{p.value}: mean recall {mean:.4f}") for p, mean in means.items()),
         (ways["index"] > ways.total() / 10, f"{ways['index']} of {ways.total()} statements used the index"),
         *((walks[graph] > 0, f"{walks[graph]} searches walked the default format's {graph}") for graph in GRAPHS),
+        (walks[LISTS] > 0, f"{walks[LISTS]} searches scanned lists"),
         (ways["timeout"] < ways.total() / 50, f"{ways['timeout']} statements took too long to be compared"),
     ]
 

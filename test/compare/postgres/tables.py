@@ -24,6 +24,7 @@ DEFAULT_FORMAT_SIZES = [(1000, 96), (2000, 96), (1500, 128), (400, 520)]
 # What searches of the default format walk, in the words of EXPLAIN.
 GRAPHS = ["pages (copy is off)", "lean copy", "copy"]
 PAGES, LEAN_COPY, _ = GRAPHS
+LISTS = "lists"  # an inverted index in place of a graph
 PREWARM = (
     "SELECT hnsw_prewarm(c.oid) FROM pg_class c JOIN pg_am a ON a.oid = relam"
     " WHERE amname = 'hnsw' AND relkind = 'i' AND relnamespace = current_schema::regnamespace"
@@ -45,6 +46,7 @@ SETTINGS = {
     "enable_incremental_sort": ["off"],
     "enable_partitionwise_join": ["on"],
     "hnsw.ef_search": ["100", "1000"],
+    "inverted.effort": ["100"],
     "hnsw.iterative_scan": ["strict_order", "relaxed_order"],
     "vecext.filter_strategy": ["lazy", "lazy", "steered", "exact", "'table'"],
 }
@@ -68,7 +70,7 @@ class Tables:
     dims: int
     operator: str
     function: str
-    graph: str  # one of GRAPHS, or empty for any format
+    graph: str  # one of GRAPHS, LISTS, or empty for any format of a graph
     thin: bool
     tolerance: float  # by which the index's distances may differ from the operator's
 
@@ -123,17 +125,17 @@ def history(choices: Choices, rows: int, operator: str) -> list[str]:
 
 def with_copy(choices: Choices, graph: str, steps: list[str]) -> list[str]:
     """The session builds the copy itself, so no search depends on a worker. An early copy must follow the steps."""
-    if graph in ("", PAGES):
+    if graph in ("", PAGES, LISTS):
         return steps
     early = choices.pick("early copy", [[], [PREWARM]])
     return [f"SET hnsw.debug_lean_copy = {graph == LEAN_COPY}", *early, *steps, PREWARM]
 
 
 def random_tables(choices: Choices) -> Tables:
-    if graph := choices.pick("graph", ["", *GRAPHS]):
+    if graph := choices.pick("graph", ["", *GRAPHS, LISTS]):
         type_name = choices.pick("type", ["vector", "halfvec"], plain=0.6)
         metric, operator, function = choices.pick("metric", [d for d in FLOAT_DISTANCES if d[0] != "l1"])
-        rows, dims = choices.pick("size", DEFAULT_FORMAT_SIZES)
+        rows, dims = choices.pick("size", DEFAULT_FORMAT_SIZES + (SIZES if graph == LISTS else []))
         layout = "copy = off" if graph == PAGES else ""
     else:
         type_name = choices.pick("type", ["vector", "halfvec", "sparsevec", "bit"], plain=0.4)
@@ -152,6 +154,8 @@ def random_tables(choices: Choices) -> Tables:
         f"INSERT INTO probes VALUES (1, sample(3)), (2, {HOLE}), (3, sample(90002)), (4, NULL)",
     )
     index = f"CREATE INDEX ON items USING hnsw (v {type_name}_{metric}_ops) WITH ({options})"
+    if graph == LISTS:
+        index = f"CREATE INDEX ON items USING inverted (v {type_name}_{metric}_ops) WITH (lists_per_row = {2 - thin})"
     tolerance = 2e-2 if "float16" in layout else 1e-5
     after = tuple(with_copy(choices, graph, history(choices, rows, operator)))
     return Tables(before, index, after, rows, type_name, dims, operator, function, graph, thin, tolerance)

@@ -18,11 +18,12 @@ END $$;
 
 CREATE FUNCTION by_index(query pool.v%TYPE, k int, candidates int DEFAULT 1000000)
 RETURNS TABLE (id bigint, distance float8) STABLE LANGUAGE plpgsql
-SET enable_seqscan = off SET enable_sort = off SET inverted.candidates = 1 AS $$
+SET enable_seqscan = off SET enable_sort = off SET inverted.candidates = 1 SET inverted.effort = 1 AS $$
 DECLARE
 	scans bigint := pg_stat_get_xact_numscans('items_v'::regclass);
 BEGIN
-	PERFORM set_config('inverted.candidates', candidates::text, true);
+	PERFORM set_config('inverted.candidates', candidates::text, true),
+		set_config('inverted.effort', candidates::text, true);
 	RETURN QUERY EXECUTE 'SELECT id, v <#> $1 FROM items ORDER BY v <#> $1 LIMIT $2' USING query_of(query), k;
 	ASSERT pg_stat_get_xact_numscans('items_v'::regclass) > scans, 'the index was not used';
 END $$;
@@ -38,14 +39,14 @@ BEGIN
 	ASSERT got.once, 'a row came twice';
 	ASSERT got.distances = ARRAY(SELECT d FROM (SELECT v <#> (SELECT query_of(query)) d FROM items OFFSET 0) a ORDER BY d LIMIT k),
 		format('query %s has other distances', seed);
-	IF pg_typeof(query) = 'multivec'::regtype THEN
+	IF pg_typeof(query) IN ('multivec', 'vector') THEN
 		ASSERT (SELECT count(DISTINCT id) = cardinality(got.distances)
 				AND array_agg(distance ORDER BY ordinality) IS NOT DISTINCT FROM array_agg(distance ORDER BY distance)
 			FROM by_index(query, k, 20) WITH ORDINALITY), 'a search by centroids lacks rows or order';
 	END IF;
 END $$;
 
--- The same for the bitmap of && or @@, which multivectors do not have.
+-- The same for the bitmap of && or @@, which multivectors and dense vectors do not have.
 CREATE FUNCTION compare_matches(seed int) RETURNS void STABLE LANGUAGE plpgsql
 SET enable_seqscan = off SET enable_indexscan = off AS $$
 DECLARE
@@ -53,7 +54,7 @@ DECLARE
 	scans bigint := pg_stat_get_xact_numscans('items_v'::regclass);
 	same boolean;
 BEGIN
-	IF pg_typeof(query) <> 'multivec'::regtype THEN
+	IF pg_typeof(query) NOT IN ('multivec', 'vector') THEN
 		EXECUTE format('SELECT ARRAY(SELECT id FROM items WHERE v %1$s (SELECT $1) ORDER BY id)
 				= ARRAY(SELECT id FROM items WHERE coalesce(v %1$s $1, false) ORDER BY id)',
 			CASE pg_typeof(query) WHEN 'sparsevec'::regtype THEN '&&' ELSE '@@' END) INTO same USING query_of(query);

@@ -6,6 +6,8 @@ export PGOPTIONS="-c client_min_messages=warning -c jit=off"
 must() { sql "$@" >/dev/null || bail_out "fails: $*"; }
 # A test may set this type before it sources this file.
 : "${value_type:=sparsevec}"
+indexed=v
+[ "$value_type" != vector ] || indexed="v vector_ip_ops"
 prepare() { must -f "$repo/test/server/inverted/$value_type.sql" -f "$repo/test/server/inverted/functions.sql" "ANALYZE pool"; }
 
 # new_table ROWS [PENDING_LIMIT] [UNLOGGED]: items with the index items_v. By default nobody merges it.
@@ -14,7 +16,7 @@ new_table() {
 		CREATE ${3:-} TABLE items (id bigint PRIMARY KEY, v $value_type)
 			WITH (vacuum_index_cleanup = on, vacuum_truncate = off);
 		CALL add_rows($1);
-		CREATE INDEX items_v ON items USING inverted (v) WITH (pending_limit = ${2:-1000000})"
+		CREATE INDEX items_v ON items USING inverted ($indexed) WITH (pending_limit = ${2:-1000000})"
 }
 
 stats() { sql "SELECT $1 FROM inverted_stats('items_v')"; }
@@ -58,7 +60,7 @@ ends_well() {
 # Each line has a name, the kind of page, a place in its content, new bytes and the expected finding.
 check_damages() {
 	while read -r name _; do
-		sql "CREATE TABLE t_$name AS TABLE items; CREATE INDEX i_$name ON t_$name USING inverted (v);
+		sql "CREATE TABLE t_$name AS TABLE items; CREATE INDEX i_$name ON t_$name USING inverted ($indexed);
 			INSERT INTO t_$name SELECT * FROM items WHERE id <= 100 ORDER BY id; SELECT pg_relation_filepath('i_$name')"
 	done <<<"$1" >"$tap_work/files"
 	is "$(sql "SELECT count(*) FROM inverted_check('i_magic')")" 0 "an index is clean before the damage"

@@ -44,6 +44,6 @@ segment_and_pending() {
 }
 # Pending rows take every page that the index had.
 reuse_pages() {
-	must "$merge_all; CALL add_rows(1); SELECT inverted_merge('items_v'); CALL add_rows(4000)"
+	must "$merge_all; CALL add_rows(1); SELECT inverted_merge('items_v'); CALL add_rows(${refill_rows:-4000})"
 	[ "$(stats free_pages)" = 0 ] || bail_out "pages were not reused"
 }

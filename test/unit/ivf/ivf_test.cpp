@@ -1,0 +1,120 @@
+/* ivf_test.cpp: segments of dense vectors are well formed, and their searches reach the recall that was asked for. */
+#include <gtest/gtest.h>
+
+#include "dense_rows.h"
+
+namespace vecext::ivf {
+namespace {
+
+constexpr size_t kIvfQueries = 40;
+
+/* Removes the last rows, which become the queries. */
+std::vector<Values> take_queries(std::vector<Values> &rows)
+{
+	std::vector<Values> queries(rows.end() - kIvfQueries, rows.end());
+	rows.resize(rows.size() - kIvfQueries);
+	return queries;
+}
+
+double recall_of(DenseRows &index, const std::vector<Values> &queries, const SearchOptions &options = {.wanted = 10})
+{
+	double hits = 0;
+	for (const Values &query : queries) {
+		std::vector<double> all, found;
+		for (uint32_t row = 0; row < index.values.size(); row++)
+			if (index.filter(row))
+				all.push_back(index.distance(query, row));
+		std::ranges::nth_element(all, all.begin() + static_cast<ptrdiff_t>(options.wanted) - 1);
+		EXPECT_TRUE(index.search(query, options, found).is_ok());
+		hits +=
+			static_cast<double>(std::ranges::count_if(found, [&](double d) { return d <= all[options.wanted - 1]; }));
+	}
+	return hits / static_cast<double>(queries.size() * options.wanted);
+}
+
+TEST(Ivf, ReachesItsRecallByEachMetric)
+{
+	std::vector<Values> rows = draw_vectors(6000, 100, 50, 1);
+	for (size_t i = 0; i < rows.size(); i++)
+		kernels().scale_f32(rows[i].data(), 1 + static_cast<float>(i % 7) / 10, rows[i].data(), rows[i].size());
+	const std::vector<Values> queries = take_queries(rows);
+	for (const Metric metric : {Metric::kL2, Metric::kInnerProduct, Metric::kCosine}) {
+		DenseRows index(metric, rows);
+		ASSERT_TRUE(index.add_segment(rows).is_ok());
+		EXPECT_STREQ(index.verify().message(), "");
+		EXPECT_GE(recall_of(index, queries), 0.95);
+		EXPECT_LT(index.counters.coarse_codes, kIvfQueries * rows.size());
+		EXPECT_GE(recall_of(index, queries, {.wanted = 100, .effort = 100}), 0.99);
+	}
+}
+
+TEST(Ivf, TellsNearCopiesApart)
+{
+	std::vector<Values> rows = draw_vectors(6000, 256, 20, 0.05F);
+	const std::vector<Values> queries = take_queries(rows);
+	DenseRows index(Metric::kCosine, rows);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	EXPECT_GE(recall_of(index, queries), 0.97);
+}
+
+TEST(Ivf, IsNotBlurredByOutliers)
+{
+	std::vector<Values> rows = draw_vectors(4000, 64, 50, 1);
+	const std::vector<Values> queries = take_queries(rows);
+	for (size_t i = 0; i < rows.size(); i += 50)
+		kernels().scale_f32(rows[i].data(), 1e8F, rows[i].data(), rows[i].size());
+	DenseRows index(Metric::kL2, rows);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	EXPECT_GE(recall_of(index, queries), 0.95);
+	EXPECT_LT(index.counters.fine_codes, kIvfQueries * 300);
+}
+
+TEST(Ivf, SearchesSeveralSegmentsAndTheirMerge)
+{
+	std::vector<Values> rows = draw_vectors(5000, 96, 30, 1);
+	const std::vector<Values> queries = take_queries(rows);
+	std::ranges::sort(rows);
+	DenseRows index(Metric::kL2, rows);
+	for (const auto &[first, end] : {std::pair(0, 3000), {3000, 4500}, {4500, 4959}, {4959, 4960}})
+		ASSERT_TRUE(index.add_segment({rows.begin() + first, rows.begin() + end}).is_ok());
+	ASSERT_TRUE(index.add_segment({{}}).is_ok());
+	EXPECT_GE(recall_of(index, queries), 0.95);
+	index.filter = [](uint32_t row) { return row % 20 == 0; };
+	EXPECT_GE(recall_of(index, queries), 0.95) << "it notices that its leaders fail";
+	EXPECT_GE(recall_of(index, queries, {.wanted = 10, .care = Care::kRows}), 0.95);
+	ASSERT_TRUE(index.add_segment({}, {}, true).is_ok());
+	EXPECT_STREQ(index.verify().message(), "");
+	EXPECT_EQ(index.segments[0].documents, 4961U);
+	EXPECT_EQ(index.segments[0].postings, 2 * 4960U);
+	EXPECT_GE(recall_of(index, queries), 0.95);
+}
+
+/* The entries fill two buckets, and the lists need two levels of branches. */
+TEST(Ivf, WritesTheSameBytesWithAnyThreads)
+{
+	std::vector<Values> rows = draw_vectors(70000, 8, 1000, 0.2F);
+	std::fill_n(rows.begin() + 1000, 20000, rows[0]);
+	DenseRows one(Metric::kL2, rows), two(Metric::kL2, rows);
+	ASSERT_TRUE(one.add_segment(rows).is_ok());
+	ASSERT_TRUE(two.add_segment(rows, {.threads = 2}).is_ok());
+	EXPECT_STREQ(one.verify().message(), "");
+	EXPECT_TRUE(std::ranges::equal(one.store.pages, two.store.pages,
+								   [](const auto &a, const auto &b) { return a.content == b.content; }));
+}
+
+TEST(Ivf, EndsWhenInterruptedOrWhenPagesAreReused)
+{
+	const std::vector<Values> rows = draw_vectors(2000, 64, 10, 1);
+	DenseRows index(Metric::kL2, rows);
+	const auto yes = [](void *) { return true; };
+	EXPECT_EQ(index.add_segment(rows, {.interrupts = {yes, yes, nullptr}}).kind(), ErrorKind::kCancelled);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	std::vector<double> found;
+	for (uint64_t reads = 0; reads < 30; reads++) {
+		index.store.reads_left = reads;
+		EXPECT_TRUE(postings::is_missing_page(index.search(rows[0], {.wanted = 10}, found))) << reads;
+	}
+}
+
+} /* namespace */
+} /* namespace vecext::ivf */
