@@ -418,8 +418,11 @@ void Node::start_as_peer()
 	network_->start();
 	if (settings_.cluster.reinit || !consensus::EtcdStore::has_data(consensus_directory(settings_)))
 		try_api_ports(settings_);
-	const std::shared_future<void> opening =
-		std::async(std::launch::async, [this] { open_collections(start_postgres()); });
+	const std::shared_future<void> opening = std::async(std::launch::async, [this] {
+		open_collections(start_postgres());
+		if (!pool_->extension().has_lists)
+			network_->limit_level(model::kLevelLists - 1);
+	});
 	store_->start([&] {
 		opening.get();
 		return dispatch::stored_state(*toc_);

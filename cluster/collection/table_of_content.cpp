@@ -156,7 +156,8 @@ ChangeRules TableOfContent::rules() const
 			.unfit = {},
 			.transfer_method = context_.settings.transfer_method,
 			.resharding_enabled = context_.settings.resharding_enabled,
-			.drives_resharding = context_.settings.drives_resharding};
+			.drives_resharding = context_.settings.drives_resharding,
+			.knows_lists = context_.pool->extension().has_lists};
 }
 
 model::ClusterState TableOfContent::state() const

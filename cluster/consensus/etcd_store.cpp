@@ -188,7 +188,8 @@ void EtcdStore::Parts::update_own_key()
 		const model::PeerMetadata &known = state.peers.at(own.peer);
 		const auto stored = std::tie(known.boot, known.uri), present = std::tie(own.boot, own.uri);
 		return stored < present ||
-			   (stored == present && (known.is_listener != options.is_listener || known.zone != options.zone));
+			   (stored == present && (known.is_listener != options.is_listener || known.zone != options.zone ||
+									  known.level != network.level()));
 	};
 	const auto update = [&](model::ClusterState *state) {
 		if (!is_outdated(*state))
@@ -199,7 +200,7 @@ void EtcdStore::Parts::update_own_key()
 		peer.version = options.version;
 		peer.is_listener = options.is_listener;
 		peer.zone = options.zone;
-		peer.level = network.options().levels.highest;
+		peer.level = network.level();
 	};
 	if (is_outdated(*mirror.state()))
 		proposer.change(update, Timeout(3s));

@@ -108,7 +108,7 @@ std::optional<Admission> ask_once(Context &context, const std::optional<Past> &p
 	request.set_port(options.p2p_port);
 	request.set_zone(options.zone);
 	request.set_version(options.version);
-	request.set_level(context.network.options().levels.highest);
+	request.set_level(context.network.level());
 	if (past) {
 		request.set_past_cluster(past->cluster);
 		request.set_past_change(past->last_change);

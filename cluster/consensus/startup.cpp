@@ -144,8 +144,7 @@ void Startup::found()
 void Startup::found_with(model::ClusterState state, const Identity &identity, const std::string &uri)
 {
 	context_.seat.use_own_etcd();
-	admit_first(&state,
-				{identity.peer, uri, options_.version, context_.network.options().levels.highest, {}, options_.zone});
+	admit_first(&state, {identity.peer, uri, options_.version, context_.network.level(), {}, options_.zone});
 	for (const Time end = from_now(kLongestStart); !context_.monitor.refresh().leader;)
 		pause_or_fail(end, "etcd to start");
 	context_.proposer.write_first_state(state, Timeout(kLongestStart));

@@ -115,6 +115,7 @@ struct VectorParams {
 	std::optional<MultiVectorComparator> multivector;
 	bool keeps_length = false;   /* in an attached table: a cosine vector is not normalized */
 	bool has_full_range = false; /* a turbo4 vector that is stored as float32, and not as float16 */
+	bool has_lists = false;      /* its index is an inverted one, and not a graph */
 
 	bool operator==(const VectorParams &) const = default;
 };

@@ -20,4 +20,9 @@ void require_level(ClusterState *state, uint32_t level, const std::string &featu
 	state->level = std::max(state->level, level);
 }
 
+bool all_peers_speak(const ClusterState &state, uint32_t level)
+{
+	return std::ranges::all_of(state.peers, [&](const auto &peer) { return peer.second.level >= level; });
+}
+
 } /* namespace vecext::model */

@@ -14,15 +14,19 @@ namespace vecext::model {
 
 struct ClusterState;
 
-inline constexpr uint32_t kLowestLevel = 4, kHighestLevel = 6;
+inline constexpr uint32_t kLowestLevel = 4, kHighestLevel = 7;
 
 inline constexpr uint32_t kLevelWriteLock = 5;
 inline constexpr uint32_t kLevelReinit = 5; /* replicas outlive the membership of their peer */
 inline constexpr uint32_t kLevelTokenizerVersion = 6;
 inline constexpr uint32_t kLevelGrowth = 6; /* peers without a vote, and more than 256 shards in a collection */
 inline constexpr uint32_t kLevelMerge = 6;  /* replicate_points into an active key */
+inline constexpr uint32_t kLevelLists = 7;  /* VectorParams::has_lists; a peer also needs the extension for it */
 
 /* Raises the cluster's level. Throws kBadRequest, naming `feature`, while a peer is older. */
 void require_level(ClusterState *state, uint32_t level, const std::string &feature);
+
+/* Whether require_level() would succeed. */
+bool all_peers_speak(const ClusterState &state, uint32_t level);
 
 } /* namespace vecext::model */

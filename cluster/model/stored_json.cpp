@@ -25,6 +25,7 @@ using simdjson::dom::element;
 /* A turbo4 vector with the full range is stored as turbo8 with this mark. Version 0.2.0 then gives it the same
  * column. */
 constexpr char kTurbo4Mark[] = "is_turbo4";
+constexpr char kListsMark[] = "has_lists";
 
 /* ---- writing ---- */
 
@@ -121,6 +122,8 @@ public:
 			params.datatype = Datatype::kTurbo8;
 			(*this)(kTurbo4Mark, params.has_full_range);
 		}
+		if (params.has_lists)
+			(*this)(kListsMark, params.has_lists);
 		describe(*this, params);
 		out.end_object();
 	}
@@ -228,6 +231,7 @@ private:
 	void read(element from, VectorParams &params)
 	{
 		read<VectorParams>(from, params);
+		Reader{from}(kListsMark, params.has_lists);
 		if (params.datatype == Datatype::kTurbo8)
 			Reader{from}(kTurbo4Mark, params.has_full_range);
 		if (params.has_full_range)

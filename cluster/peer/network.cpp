@@ -82,6 +82,8 @@ public:
 		Audience audience;
 	};
 
+	std::atomic<uint32_t> level_limit = model::kHighestLevel;
+
 	explicit Parts(NetworkOptions given)
 		: options(std::move(given)), book(options.directory), admission(options, book),
 		  links(options, [this](Link &link) { greet(link); }),
@@ -231,6 +233,16 @@ Network::~Network()
 const NetworkOptions &Network::options() const
 {
 	return parts_->options;
+}
+
+uint32_t Network::level() const
+{
+	return std::min(parts_->level_limit.load(), options().levels.highest);
+}
+
+void Network::limit_level(uint32_t level)
+{
+	parts_->level_limit = level;
 }
 
 void Network::serve(std::string_view method, Pool pool, Handler handler, Audience audience)

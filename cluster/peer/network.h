@@ -112,6 +112,10 @@ public:
 
 	const NetworkOptions &options() const;
 
+	/* The highest level whose features this peer can serve. It still speaks all levels of its options. */
+	uint32_t level() const;
+	void limit_level(uint32_t level);
+
 	/* Before or after start(). The handler may run until drain() or stop() returns. */
 	void serve(std::string_view method, Pool pool, Handler handler, Audience audience = Audience::kMembers);
 

@@ -46,7 +46,9 @@ SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', 
 		to_regprocedure(home || '.payload_json(jsonb)')::oid END,
 	CASE WHEN to_regprocedure(home || '.hnsw_recall_curve(regclass)') IS NULL THEN NULL
 		WHEN to_regtype(home || '.vector(1)') IS NOT NULL -- the modifier loads the library, which may be older
-		THEN current_setting('hnsw.raise_ef_search', true) END
+		THEN current_setting('hnsw.raise_ef_search', true) END,
+	CASE WHEN to_regprocedure(home || '.inverted_vector_l2_traits(internal)') IS NULL THEN NULL
+		WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('inverted.effort', true) END
 FROM (SELECT) AS always LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension e
 	WHERE extname IN ('vecext', 'vector') -- the name that requires the other one has no objects
 	ORDER BY EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (e.tableoid, e.oid, e.tableoid))
@@ -123,7 +125,8 @@ void Connection::prepare_session(Deadline deadline)
 	};
 	extension_ = {{.point_id = oid(3), .vector = oid(4), .sparsevec = oid(5), .multivec = oid(6)},
 				  oid(7) != 0,
-				  !found.is_null(0, 8)};
+				  !found.is_null(0, 8),
+				  !found.is_null(0, 9)};
 	Settings settings = {{"plan_cache_mode", "force_generic_plan"}, {"jit", "off"}, {"bytea_output", "hex"}};
 	if (extension_.reads_indexes)
 		settings["vecext.hot_payload_updates"] = "on";

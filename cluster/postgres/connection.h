@@ -65,6 +65,7 @@ struct Extension {
 	TypeOids types;
 	bool reads_indexes = false;  /* it has payload_count() and the rest of 0.3.0, and tables are heaps */
 	bool aims_at_recall = false; /* both its SQL and its library have the recall curves of 0.4.0 */
+	bool has_lists = false;      /* both have the inverted index of dense vectors */
 };
 
 struct Statement {

@@ -43,8 +43,7 @@ void describe_search(const VectorColumn &vector, const VectorSearch &search, con
 void apply_session_settings(const model::RowQuery &query, postgres::Connection &connection)
 {
 	const rows::Settings &settings = query.settings;
-	if (connection.extension().reads_indexes)
-		connection.set("hnsw.exact_search", settings.exact_search ? "on" : "off");
+	apply_exactness(settings.exact_search, &connection);
 	connection.set("hnsw.iterative_scan", "off");
 	apply_effort(settings.ef_search, query.aim, &connection);
 	connection.set("hnsw.rescore", std::string(rows::kRescoreNames[settings.rescore]));
@@ -210,7 +209,7 @@ private:
 		const PointStatement statement = search_statement(target, search);
 		describe_search(vector, search, target.extension);
 		const Result result = pool_.run(deadline_, [&](postgres::Connection &connection) {
-			apply_search_settings(vector, search, target.extension, &connection);
+			apply_search_settings(vector, search, &connection);
 			if (sorting == Sorting::kAllowed)
 				return connection.execute(statement.sql, statement.parameters, deadline_);
 			connection.set("enable_sort", "off");

@@ -38,7 +38,8 @@ END $$;
 std::string pending_limit_of(const model::CollectionConfig &config, const model::VectorParams &params)
 {
 	constexpr double kLimitsBeforeWaiting = 32, kSmallestMerge = 32;
-	const double usual = shard::leaves_vectors_on_disk(params) ? 256 : 4096; /* see docs/sql/hnsw.md */
+	const double usual =
+		shard::leaves_vectors_on_disk(params) && !params.has_lists ? 256 : 4096; /* see docs/sql/hnsw.md */
 	const double bytes = 1024 * static_cast<double>(indexing_threshold(config).value_or(0));
 	const double limit = bytes / static_cast<double>(shard::bytes_of(params)) / kLimitsBeforeWaiting;
 	if (!config.optimizers.prevent_unoptimized.value_or(false) || bytes == 0 || limit >= usual)

@@ -168,6 +168,7 @@ model::HnswConfig merged(model::HnswConfig config, const std::optional<model::Hn
 model::VectorParams new_vector(model::VectorParams params)
 {
 	params.has_full_range = params.datatype == model::Datatype::kTurbo4 && params.distance != model::Distance::kCosine;
+	params.has_lists = false;
 	return params;
 }
 

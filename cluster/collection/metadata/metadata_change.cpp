@@ -67,6 +67,21 @@ void require_no_collection(const ClusterState &state, const std::string &name)
 		throw model::Error(model::ErrorKind::kAlreadyExists, "Collection `" + name + "` already exists!");
 }
 
+/* A vector keeps its kind of index until a request sets where the vector or its index is kept. */
+void choose_index_kind(const model::HnswConfig &hnsw, const ChangeRules &rules, model::VectorParams *params)
+{
+	params->has_lists =
+		(params->has_lists || rules.knows_lists) && shard::suits_lists(*params, merged(hnsw, params->hnsw));
+}
+
+bool sets_memory(const model::UpdateCollection &request, const std::string &vector)
+{
+	const auto sets = [](const auto &diff) { return diff.on_disk || diff.memory; };
+	const auto own = request.vectors.find(vector);
+	return (request.hnsw && sets(*request.hnsw)) ||
+		   (own != request.vectors.end() && (sets(own->second) || (own->second.hnsw && sets(*own->second.hnsw))));
+}
+
 struct CollectionEditor {
 	const ChangeRules &rules;
 	CollectionMetadata &collection;
@@ -74,6 +89,9 @@ struct CollectionEditor {
 	bool operator()(const model::UpdateCollection &request) const
 	{
 		collection.config = changed_config(collection.config, request);
+		for (auto &[name, params] : collection.config.vectors)
+			if (sets_memory(request, name))
+				choose_index_kind(collection.config.hnsw, rules, &params);
 		return true;
 	}
 
@@ -98,8 +116,11 @@ struct CollectionEditor {
 			require_free_name(request.vector, collection.config.sparse_vectors);
 			auto &vectors = collection.config.vectors;
 			model::VectorParams params = new_vector(*dense);
-			if (const auto existing = vectors.find(request.vector); existing != vectors.end())
+			choose_index_kind(collection.config.hnsw, rules, &params);
+			if (const auto existing = vectors.find(request.vector); existing != vectors.end()) {
 				params.has_full_range = existing->second.has_full_range; /* the request is repeated */
+				params.has_lists = existing->second.has_lists;
+			}
 			return add_vector(request.vector, params, &vectors);
 		}
 		require_free_name(request.vector, collection.config.vectors);
@@ -191,8 +212,10 @@ struct StateEditor {
 		collection.ring = change.ring;
 		model::CollectionConfig &config = collection.config =
 			new_config(change.request, change.takes_defaults ? rules.defaults : model::CollectionDefaults());
-		for (const auto &vector : config.vectors)
-			give_column(vector.first, &collection);
+		for (auto &[name, params] : config.vectors) {
+			choose_index_kind(config.hnsw, rules, &params);
+			give_column(name, &collection);
+		}
 		for (const auto &vector : config.sparse_vectors)
 			give_column(vector.first, &collection);
 		if (rules.in_cluster) {
@@ -281,6 +304,9 @@ struct StateEditor {
 		for (const auto &field : collection.fields)
 			if (rules.in_cluster && field.second.schema.text.tokenizer_version)
 				model::require_level(&state, model::kLevelTokenizerVersion, "A text index with `tokenizer_version`");
+		for (const auto &vector : collection.config.vectors)
+			if (rules.in_cluster && vector.second.has_lists)
+				model::require_level(&state, model::kLevelLists, "An index of lists");
 		if (const auto &migration = collection.sharding.migration;
 			migration && migration->kind == model::MigrationKind::kMerge)
 			model::require_level(&state, model::kLevelMerge, "replicate_points into an active shard key");
@@ -303,7 +329,9 @@ std::shared_ptr<const CollectionMetadata> collection_named(const ClusterState &s
 
 ChangeOutcome apply_change(const MetadataChange &change, const ChangeRules &rules, ClusterState *state)
 {
-	return std::visit(StateEditor{rules, *state}, change);
+	ChangeRules common = rules;
+	common.knows_lists = rules.knows_lists && (!rules.in_cluster || model::all_peers_speak(*state, model::kLevelLists));
+	return std::visit(StateEditor{common, *state}, change);
 }
 
 bool apply_edit(const CollectionEdit &edit, const ChangeRules &rules, CollectionMetadata *collection)

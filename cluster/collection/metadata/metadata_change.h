@@ -99,6 +99,7 @@ struct ChangeRules {
 	UnfitPeers unfit; /* chosen last for new shards */
 	model::TransferMethod transfer_method = model::TransferMethod::kSnapshot;
 	bool resharding_enabled = false, drives_resharding = false;
+	bool knows_lists = false; /* this node's extension; in a cluster, all peers must speak kLevelLists too */
 };
 
 struct ChangeOutcome {

@@ -55,6 +55,10 @@ constexpr char kRecallCurveColumn[] = R"(json_build_object('graph', s.graph, 'ta
 			THEN s.graph ELSE 'pages' END
 		ORDER BY p.k, p.ef_search))::text)";
 
+/* Only the catalog knows the kind of an attached table's index. */
+constexpr char kDenseRecallSql[] = R"(SELECT CASE a.amname WHEN 'inverted' THEN inverted_recall({0}, {2})
+	ELSE hnsw_recall({0}, {1}) END FROM pg_class c JOIN pg_am a ON a.oid = c.relam WHERE c.oid = {3})";
+
 enum ProbeColumn : uint8_t {
 	kTableBytesColumn,
 	kMethodColumn,
@@ -116,7 +120,7 @@ postgres::Statement prepare_recall_stats(const char *columns, const std::string 
 	VectorSearch search;
 	search.ef = std::max<uint64_t>(vector.hnsw.ef_construct, 10);
 	search.aim.raises_ef = schema.may_raise_ef;
-	apply_search_settings(vector, search, connection->extension(), connection);
+	apply_search_settings(vector, search, connection);
 	postgres::Statement probe{postgres::Parameters(connection->types()),
 							  fmt::format(fmt::runtime(kRecallStatsSql), fmt::arg("columns", columns))};
 	probe.parameters.add_text(index);
@@ -147,16 +151,18 @@ std::vector<double> probe_recall(postgres::Pool &pool, const std::string &table,
 								 model::Deadline deadline)
 {
 	postgres::Statement probe{postgres::Parameters(pool.types())};
-	const std::string arguments =
-		fmt::format("{}::regclass, {}, {}", probe.parameters.add_text(index), request.sample, request.limit);
+	const std::string relation = probe.parameters.add_text(index) + "::regclass";
+	const std::string arguments = fmt::format("{}, {}, {}", relation, request.sample, request.limit);
 	const auto measure = [&](uint32_t ef) {
 		/* As an argument, the ef wins over the index's option target_recall. */
-		probe.sql = vector.varies_in_size() ? fmt::format("SELECT inverted_recall({})", arguments)
-											: fmt::format("SELECT hnsw_recall({}, {})", arguments, ef);
+		probe.sql = vector.varies_in_size()
+						? fmt::format("SELECT inverted_recall({})", arguments)
+						: fmt::format(kDenseRecallSql, arguments, ef,
+									  std::min(std::lround(effort_of_lists(ef, {})), 10000L), relation);
 		VectorSearch search;
 		search.ef = ef;
 		const postgres::Result result = pool.run(deadline, [&](postgres::Connection &connection) {
-			apply_search_settings(vector, search, connection.extension(), &connection);
+			apply_search_settings(vector, search, &connection);
 			return with_indexes_fixed(connection, table, probe, deadline);
 		});
 		return result.is_null(0, 0) ? std::nan("") : postgres::read_float8(result.bytes(0, 0));

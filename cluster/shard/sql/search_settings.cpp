@@ -42,10 +42,29 @@ uint64_t least_ef(const VectorSearch &search, const postgres::Extension &extensi
 	return std::clamp(has_target ? search.ef_with_target : search.ef, kMinEf, kMaxEf);
 }
 
+/* Qdrant's default ef gives the default of the setting. */
+double effort_of_lists(uint64_t ef, const model::RecallAim &aim)
+{
+	constexpr double kEfPerEffort = 5, kDefaultTarget = 0.95, kMostEffort = 1e6;
+	const double target = aim.target > 0 ? aim.target : aim.raises_ef ? kDefaultTarget : 0;
+	return std::min(std::max(static_cast<double>(ef) / kEfPerEffort, 1 / std::max(1 - target, 1 / kMostEffort)),
+					kMostEffort);
+}
+
+void apply_exactness(bool is_exact, postgres::Connection *connection)
+{
+	if (connection->extension().reads_indexes)
+		connection->set("hnsw.exact_search", is_exact ? "on" : "off");
+	if (connection->extension().has_lists)
+		connection->set("inverted.target_recall", is_exact ? "1" : "0");
+}
+
 void apply_effort(uint64_t ef, const model::RecallAim &aim, postgres::Connection *connection)
 {
 	constexpr double kLeastTarget = 0.001; /* SET refuses a denormal number */
 	connection->set("hnsw.ef_search", std::to_string(std::clamp(ef, kMinEf, kMaxEf)));
+	if (connection->extension().has_lists)
+		connection->set("inverted.effort", fmt::format("{:.1f}", effort_of_lists(ef, aim)));
 	if (!connection->extension().aims_at_recall)
 		return;
 	connection->set("hnsw.target_recall", aim.target > 0 ? fmt::to_string(std::max(aim.target, kLeastTarget)) : "0");
@@ -61,11 +80,10 @@ bool is_exact_in_index(const VectorColumn &vector, const VectorSearch &search, c
 		   !std::holds_alternative<Context>(search.scorer);
 }
 
-void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension,
-						   postgres::Connection *connection)
+void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, postgres::Connection *connection)
 {
-	if (extension.reads_indexes && !vector.sparse)
-		connection->set("hnsw.exact_search", search.exact ? "on" : "off");
+	if (!vector.sparse)
+		apply_exactness(search.exact, connection);
 	if (search.exact || vector.sparse)
 		return;
 	if (vector.params.multivector)

@@ -14,11 +14,14 @@ inline constexpr uint64_t kMaxCandidates = 1'000'000'000; /* of inverted.candida
 inline constexpr double kMaxOversampling = 100;
 
 /* They are sent with the next statement, and only where the connection's last search had others. */
-void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension,
-						   postgres::Connection *connection);
+void apply_search_settings(const VectorColumn &vector, const VectorSearch &search, postgres::Connection *connection);
 
-/* The part of those that sets the effort in a graph. An extension before 0.4.0 gets only the ef. */
+/* Two parts of those, for graphs and lists alike. An extension before 0.4.0 gets only the settings that it has. */
+void apply_exactness(bool is_exact, postgres::Connection *connection);
 void apply_effort(uint64_t ef, const model::RecallAim &aim, postgres::Connection *connection);
+
+/* The inverted.effort that stands for an ef. */
+double effort_of_lists(uint64_t ef, const model::RecallAim &aim);
 
 /* The hnsw.ef_search of a search. The index may raise it to reach the aim. */
 uint64_t least_ef(const VectorSearch &search, const postgres::Extension &extension);

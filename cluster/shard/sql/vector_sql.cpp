@@ -229,10 +229,15 @@ bool is_halfvec(const VectorParams &params)
 	return is_half(params) && !is_wide(params) && !params.multivector;
 }
 
-std::string hnsw_sql(const VectorColumn &vector)
+std::string dense_index_sql(const char *method, const VectorColumn &vector)
 {
-	return fmt::format("USING hnsw ({} {}_{})", vector.column, is_half(vector.params) ? "halfvec" : "vector",
+	return fmt::format("USING {} ({} {}_{})", method, vector.column, is_half(vector.params) ? "halfvec" : "vector",
 					   opclass_of(vector.params));
+}
+
+template <class Settings> bool is_cold(const Settings &settings)
+{
+	return settings.memory ? settings.memory == model::Memory::kCold : settings.on_disk.value_or(false);
 }
 
 } /* namespace */
@@ -255,8 +260,13 @@ StoredForm stored_form_of(const VectorParams &params)
 bool leaves_vectors_on_disk(const VectorParams &params)
 {
 	constexpr uint64_t kFewestDimensions = 24;
-	const bool is_cold = params.memory ? params.memory == model::Memory::kCold : params.on_disk.value_or(false);
-	return is_cold && params.size >= kFewestDimensions;
+	return is_cold(params) && params.size >= kFewestDimensions;
+}
+
+bool suits_lists(const VectorParams &params, const model::HnswConfig &hnsw)
+{
+	return leaves_vectors_on_disk(params) && is_cold(hnsw) && params.distance != Distance::kManhattan &&
+		   !params.multivector && !is_wide(params);
 }
 
 bool is_wide(const VectorParams &params)
@@ -396,7 +406,7 @@ std::optional<std::string> scan_index_sql(const VectorColumn &vector)
 {
 	if (vector.varies_in_size() || is_wide(vector.params) || has_own_cosine(vector.params))
 		return std::nullopt;
-	return hnsw_sql(vector) + " WITH (ef_construction = 8, m = 4, exact_search = on)";
+	return dense_index_sql("hnsw", vector) + " WITH (ef_construction = 8, m = 4, exact_search = on)";
 }
 
 std::optional<std::string> index_sql(const VectorColumn &vector,
@@ -413,9 +423,11 @@ std::optional<std::string> index_sql(const VectorColumn &vector,
 			return std::nullopt;
 		return "USING inverted (" + vector.column + " multivec_" + opclass_of(vector.params) + ")";
 	}
+	if (vector.params.has_lists)
+		return dense_index_sql("inverted", vector);
 	const uint64_t m = std::clamp<uint64_t>(links, 2, 100);
 	const uint64_t ef = std::clamp<uint64_t>(vector.hnsw.ef_construct, std::max<uint64_t>(4, 2 * m), 1000);
-	std::string sql = fmt::format("{} WITH (m = {}, ef_construction = {}", hnsw_sql(vector), m, ef);
+	std::string sql = fmt::format("{} WITH (m = {}, ef_construction = {}", dense_index_sql("hnsw", vector), m, ef);
 	const auto &config = vector.params.quantization ? vector.params.quantization : quantization;
 	if (const auto options =
 			leaves_vectors_on_disk(vector.params) ? on_disk_options(config, vector.params) : std::nullopt)

@@ -73,6 +73,10 @@ std::string replacement_sql(const std::string &column, const std::string &value)
 /* Whether the index of index_sql() is to hold only codes and links. */
 bool leaves_vectors_on_disk(const model::VectorParams &params);
 
+/* Whether lists serve better than a graph: both the vectors and their index are to stay on disk. `hnsw` is the
+ * collection's with the vector's own. */
+bool suits_lists(const model::VectorParams &params, const model::HnswConfig &hnsw);
+
 /* An index that is cheap to keep, and serves only exact searches. It never equals one of index_sql(). */
 std::optional<std::string> scan_index_sql(const VectorColumn &vector);
 
