@@ -1,6 +1,6 @@
 """Vectors as rows of a matrix: fbin files, exact neighbours and recall."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import TypeAlias
 
@@ -39,12 +39,12 @@ def normalized(matrix: Matrix) -> Matrix:
     return np.asarray(matrix / np.sqrt(np.einsum("ij,ij->i", matrix, matrix))[:, None], np.float32)
 
 
-def exact_neighbours(base: Matrix, queries: Matrix, k: int, one_in: int = 1) -> Ids:
+def exact_neighbours(base: Matrix, queries: Matrix, k: int, one_in: int = 1, prepare: Callable[[Matrix], Matrix] = np.ascontiguousarray) -> Ids:
     """The k nearest by Euclidean distance, in no order, among the rows whose id is a multiple of `one_in`."""
     rows = base[::one_in]
     ids, scores = np.zeros((len(queries), k), np.int64), np.full((len(queries), k), np.inf, np.float32)
     for first in range(0, len(rows), BLOCK_ROWS):
-        block = np.ascontiguousarray(rows[first : first + BLOCK_ROWS])
+        block = prepare(rows[first : first + BLOCK_ROWS])
         for query, own in enumerate((block * block).sum(axis=1) - 2 * queries @ block.T):
             nearer = np.flatnonzero(own < scores[query].max())
             if len(nearer):

@@ -40,8 +40,8 @@ def limited(name: str, system: System, limit: int) -> Iterator[None]:
         yield
 
 
-def build_vecext(server: Postgres, base: Matrix, options: str, limit: int) -> None:
-    """The build needs memory of its own, so shared buffers are smaller than for searches."""
+def build_vecext(server: Postgres, base: Matrix, graph: str, limit: int) -> None:
+    """Builds lists unless `graph` has options. The build needs memory of its own, so shared buffers are smaller."""
     server.harness("remove")
     memory = (f"shared_buffers={limit * 2 // 3 // MB}MB", f"maintenance_work_mem={limit // 32 // MB}MB")
     server.settings = (*COMMON_SETTINGS, *memory)
@@ -50,7 +50,7 @@ def build_vecext(server: Postgres, base: Matrix, options: str, limit: int) -> No
         server.load("vecext", base)
         loaded = time.perf_counter()
         record(VECEXT, "load within the limit", loaded - start, "s")
-        server.index(options)
+        server.index(f"{graph or 'lists_per_row = 2'}, placement = pinned", "hnsw" if graph else "inverted")
         record(VECEXT, "build within the limit", time.perf_counter() - loaded, "s")
 
 
@@ -183,7 +183,7 @@ def main() -> None:
     search_settings = (*COMMON_SETTINGS, f"shared_buffers={limit * 4 // 5 // MB}MB")
     if options.reuse_index != "yes":
         say("loading and building within the limit")
-        build_vecext(vecext, base, f"{options.graph}, {options.codes}, placement = pinned", limit)
+        build_vecext(vecext, base, options.codes and f"{options.graph}, {options.codes}", limit)
     vecext.settings = (*search_settings, "shared_preload_libraries=vecext")
     with vecext.running(), closing(vecext.connect()) as table:
         record(VECEXT, "index size : vectors", table.megabytes() * 1e6 / base.nbytes)

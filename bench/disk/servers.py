@@ -19,6 +19,7 @@ from systems import encode
 from bench.harness.table import BINARY, Table, ids_of
 
 HARNESS = "test/harness/server.sh"
+EF_PER_EFFORT = 5  # as in vecextd
 
 
 class Effort(NamedTuple):
@@ -64,9 +65,9 @@ class Postgres:
             table.copy(map(encode, base))
             table.run("VACUUM ANALYZE items")
 
-    def index(self, options: str) -> None:
+    def index(self, options: str, method: str = "hnsw") -> None:
         with closing(self.connect()) as table:
-            table.index(f"hnsw (v vector_cosine_ops) WITH ({options})")
+            table.index(f"{method} (v vector_cosine_ops) WITH ({options})")
 
     def search(self, effort: Effort, queries: range, clients: int) -> Searches:
         """Sessions last, as in a pool. A new one spends a second on mapping shared buffers, page by page."""
@@ -76,7 +77,8 @@ class Postgres:
 
         self.sessions += [self.connect() for _ in range(clients - len(self.sessions))]
         for session in self.sessions:
-            session.run(f"SET hnsw.ef_search = {effort.ef}; SET plan_cache_mode = force_generic_plan")
+            session.run(f"SET hnsw.ef_search = {effort.ef}; SET inverted.effort = {effort.ef / EF_PER_EFFORT}")
+            session.run("SET plan_cache_mode = force_generic_plan")
             session.connection.pgconn.prepare(b"", f"SELECT id FROM items ORDER BY v <=> $1 LIMIT {LIMIT}".encode())
         values = [encode(self.queries[i]) for i in queries]
         return timed_searches([partial(search, session) for session in self.sessions[:clients]], values)

@@ -78,6 +78,7 @@ measure_dense() { # SCRIPT OPTION...
 
 ## disk-SET          500,000 rows with memory for a quarter of them, beside Qdrant's engine; cosine sets (root)
 ##                     PGVECTOR_BIN=directory adds a PostgreSQL with pgvector; REUSE_INDEX=yes keeps vecext's data
+##                     vecext has lists, or a graph with VECEXT_WITH="layout = compact, exact = heap, code_bits = 2"
 scenario_disk() {
 	[ "$METRIC" = cosine ] || fail "disk-SET needs a set with cosine distance"
 	install_requirements bench/dense
@@ -85,6 +86,27 @@ scenario_disk() {
 	QUERIES=30000 make_vectors
 	stage_extension
 	PYTHONPATH=bench/dense python bench/disk/measure.py --base "$BASE" --queries "$QUERY_FILE" --vecext "$STAGE_BIN" \
-		--pgvector "${PGVECTOR_BIN:-}" --graph "$(graph_options)" --codes "${VECEXT_WITH:-layout = compact, exact = heap, code_bits = 2}" \
+		--pgvector "${PGVECTOR_BIN:-}" --graph "$(graph_options)" --codes "$VECEXT_WITH" \
 		--rounds "$ROUNDS" --clients "$CLIENTS" --reuse-peer "$REUSE_PEER" --reuse-index "$REUSE_INDEX"
+}
+
+## lists-SET         lists beside the smallest usual graph, faiss and LanceDB: build, searches, reads, VACUUM, inserts
+##                     ONLY="graph libraries fill" chooses among these parts; cosine sets
+## lists-text384     the same on 50,000 real embeddings
+## lists-pooled768   the same on 100,000 hard ones
+scenario_lists() { measure_lists --parts "${ONLY:-graph libraries fill}" --limit 0; }
+
+## largest-SET       lists of 8,000,000 halfvec rows within 4 GB: build, searches, filters, a tenth replaced (root)
+scenario_largest() {
+	use_set "$SET" 8000000
+	measure_lists --parts "" --limit "$((ROWS / 2000))"
+}
+
+measure_lists() {
+	[ "$METRIC" = cosine ] || fail "this scenario needs a set with cosine distance"
+	install_requirements bench/disk
+	make_vectors
+	stage_extension
+	PYTHONPATH=bench/dense python bench/disk/lists.py --base "$BASE" --queries "$QUERY_FILE" --vecext "$STAGE_BIN" \
+		--rounds "$ROUNDS" "$@"
 }
