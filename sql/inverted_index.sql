@@ -13,7 +13,7 @@ $$;
 
 -- The catalog.
 SELECT opcname, opcdefault, amvalidate(c.oid) FROM pg_opclass c JOIN pg_am a ON a.oid = opcmethod WHERE amname = 'inverted' ORDER BY 1;
-CREATE OPERATOR CLASS incomplete FOR TYPE sparsevec USING inverted AS OPERATOR 2 <#> (sparsevec, sparsevec) FOR ORDER BY float_ops;
+CREATE OPERATOR CLASS incomplete FOR TYPE sparsevec USING inverted AS OPERATOR 3 <#> (sparsevec, sparsevec) FOR ORDER BY float_ops;
 SELECT amvalidate(oid) FROM pg_opclass WHERE opcname = 'incomplete' AND opcnamespace = 'inverted_index'::regnamespace;
 
 -- What is refused.

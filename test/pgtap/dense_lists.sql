@@ -76,6 +76,14 @@ SELECT same('SELECT v <#> (%1$L::vector * array_fill(1e-6, ''{384}'')::vector) d
 SELECT same('SELECT v <#> array_fill(0, ''{384}'')::vector d FROM item ORDER BY d LIMIT 5', 'a query of zeros ties all rows');
 DROP INDEX lists;
 
+CREATE TABLE unit AS SELECT id, l2_normalize(v)::vector(384) AS v FROM source WHERE id <= 2000;
+CREATE INDEX lists ON unit USING inverted (v vector_ip_ops) WITH (normalized = on);
+SELECT same(template, name) FROM (VALUES
+	('SELECT v <=> %1$L d FROM unit ORDER BY d LIMIT 10', 'normalized vectors serve <=>'),
+	('SELECT 1 - (v <=> %1$L) d FROM unit ORDER BY d DESC LIMIT 10', 'and its similarity'),
+	('SELECT v <=> %1$L d FROM unit WHERE v <=> %1$L < 0.55 ORDER BY d LIMIT 100', 'and a bound on it')) t(template, name);
+DROP INDEX lists;
+
 -- From here on, the index also serves searches that it cannot make cheaper.
 SET enable_seqscan = off;
 

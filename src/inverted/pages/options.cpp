@@ -31,6 +31,7 @@ struct InvertedOptions {
 	Sharing sharing;
 	int lists_per_row;
 	double target_recall;
+	bool normalized;
 };
 static_assert(offsetof(InvertedOptions, placement) == offsetof(pages::PlacedOptions, placement));
 
@@ -120,12 +121,15 @@ void define_inverted_options()
 	add_enum_reloption(inverted_kind, "share_statistics", "Who may use the statistics without seeing all rows",
 					   sharing_choices, static_cast<int>(Sharing::kOff),
 					   R"(Valid values are "off", "on" and "public".)", AccessExclusiveLock);
+	add_bool_reloption(inverted_kind, "normalized",
+					   "Whether all vectors have length 1, so that inner products give cosines", false,
+					   ShareUpdateExclusiveLock);
 	pages::add_placement_option(inverted_kind);
 }
 
 bytea *inverted_parse_options(Datum reloptions, bool validate)
 {
-	relopt_parse_elt fields[5] = {};
+	relopt_parse_elt fields[6] = {};
 	fields[0].optname = "pending_limit";
 	fields[0].opttype = RELOPT_TYPE_INT;
 	fields[0].offset = offsetof(InvertedOptions, pending_limit);
@@ -141,6 +145,9 @@ bytea *inverted_parse_options(Datum reloptions, bool validate)
 	fields[4].optname = "target_recall";
 	fields[4].opttype = RELOPT_TYPE_REAL;
 	fields[4].offset = offsetof(InvertedOptions, target_recall);
+	fields[5].optname = "normalized";
+	fields[5].opttype = RELOPT_TYPE_BOOL;
+	fields[5].offset = offsetof(InvertedOptions, normalized);
 	auto *options = static_cast<InvertedOptions *>(
 		build_reloptions(reloptions, validate, inverted_kind, sizeof(InvertedOptions), fields, lengthof(fields)));
 	if (validate && options != nullptr)
@@ -170,6 +177,15 @@ double search_effort(Relation index)
 	if (target == 0)
 		return inverted_effort;
 	return target < 1 ? 1 / (1 - target) : HUGE_VAL;
+}
+
+bool serves_cosine(Relation index)
+{
+	const auto *options = reinterpret_cast<const InvertedOptions *>(index->rd_options);
+	if (options == nullptr || !options->normalized)
+		return false;
+	const OpclassTraits traits = opclass_traits(index);
+	return is_dense(traits.kind) && traits.similarity == postings::Similarity::kInnerProduct;
 }
 
 Sharing option_sharing(Relation index)

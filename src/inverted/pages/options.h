@@ -40,6 +40,8 @@ uint32 option_lists_per_row(Relation index);
 /* A search of dense vectors misses about one in so many of the nearest rows. Infinity asks for an exact search. It
  * follows from inverted.target_recall, the option target_recall or inverted.effort, in that order. */
 double search_effort(Relation index);
+/* Whether the option `normalized` lets an index of dense vectors by inner product serve <=>. */
+bool serves_cosine(Relation index);
 
 /* Who may use the statistics, beside those who can read all rows. */
 enum class Sharing : int { kOff, kReaders, kPublic };

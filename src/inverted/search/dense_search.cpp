@@ -24,6 +24,11 @@ template <class Element> PGFunction dense_operator(Metric metric)
 									 : types::dense_negative_inner_product<Element>;
 }
 
+PGFunction dense_operator(ValueKind kind, Metric metric)
+{
+	return kind == ValueKind::kHalfDense ? dense_operator<uint16_t>(metric) : dense_operator<float>(metric);
+}
+
 } /* namespace */
 
 /* One scan of one copy of the metapage. Its memory is that of the search's work. */
@@ -129,7 +134,13 @@ private:
 		return pending_status_.is_ok();
 	}
 
-	float limit() const { return query_ != nullptr ? query_->graph_distance(nearest_.value().value) : HUGE_VALF; }
+	float limit() const
+	{
+		const double last = nearest_.value().value;
+		if (query_ == nullptr)
+			return HUGE_VALF;
+		return query_->graph_distance(owner_->options_.by_cosine ? (last - 1) * owner_->query_length_ : last);
+	}
 
 	void read_ahead(std::span<const ivf::FoundRow> rows) const
 	{
@@ -165,9 +176,8 @@ private:
 DenseSearch::DenseSearch(Relation index, OpclassTraits traits, NullableDatum query, const ShortlistOptions &options,
 						 candidates::Table &table, candidates::SearchStats &stats)
 	: ShortlistSearch(index, options, table, stats), metric_(dense_metric(traits.similarity)),
-	  distance_(traits.kind == ValueKind::kHalfDense ? dense_operator<uint16_t>(metric_)
-													 : dense_operator<float>(metric_)),
-	  query_(query), effort_(search_effort(index)), care_(options.many_fail ? ivf::Care::kRows : ivf::Care::kNone)
+	  distance_(dense_operator(traits.kind, options.by_cosine ? Metric::kCosine : metric_)), query_(query),
+	  effort_(search_effort(index)), care_(options.many_fail ? ivf::Care::kRows : ivf::Care::kNone)
 {
 	if (query.isnull)
 		return;
@@ -178,6 +188,7 @@ DenseSearch::DenseSearch(Relation index, OpclassTraits traits, NullableDatum que
 	measures_all_ = !all_tie && (content.kind == ivf::RowKind::kExtreme || std::isinf(effort_));
 	if (!all_tie && !measures_all_)
 		values_ = content.values;
+	query_length_ = std::sqrt(kernels().norm_squared_f32(values_.data(), values_.size()));
 }
 
 candidates::Stop DenseSearch::find_nearest(uint64 k)

@@ -29,7 +29,7 @@ private:
 	NullableDatum query_;
 	std::span<const float> values_; /* of the query; empty if codes cannot order the rows */
 	bool measures_all_ = false;
-	double effort_;
+	double effort_, query_length_ = 0;
 	ivf::Care care_;
 	bool has_zero_rows_ = false;
 };

@@ -21,6 +21,7 @@ struct ShortlistOptions {
 	bool many_fail = false;                     /* test() may reject many rows that may_pass() leaves */
 	const candidates::Budget *budget = nullptr; /* only searches of dense vectors ask it */
 	Oid by_examples = InvalidOid;               /* the operator's function, if the query is a vecquery */
+	bool by_cosine = false;                     /* distances are those of <=>, because serves_cosine() holds */
 };
 
 class ShortlistSearch : public candidates::CandidateSource {

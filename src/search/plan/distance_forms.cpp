@@ -23,6 +23,8 @@ PGDLLEXPORT Datum vecext_text_array_overlaps(PG_FUNCTION_ARGS);
 #include "search/plan/query_level.h"
 #include "hnsw/access_method.h"
 #include "hnsw/search/sources.h"
+#include "inverted/access_method.h"
+#include "inverted/pages/options.h"
 
 namespace vecext::search {
 
@@ -58,7 +60,9 @@ bool is_cosine_of_normalized(const IndexOptInfo *info, Oid operator_id)
 	if (function.fn_addr != vecext_vector_cosine_distance && function.fn_addr != vecext_halfvec_cosine_distance)
 		return false;
 	Relation index = index_open(info->indexoid, NoLock); /* the planner holds a lock */
-	const bool serves = index->rd_indam->ambuild == hnsw::hnsw_build && hnsw::serves_cosine(index);
+	const bool serves = index->rd_indam->ambuild == hnsw::hnsw_build
+							? hnsw::serves_cosine(index)
+							: index->rd_indam->ambuild == inverted::inverted_build && inverted::serves_cosine(index);
 	index_close(index, NoLock);
 	return serves;
 }

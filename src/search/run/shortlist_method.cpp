@@ -103,6 +103,7 @@ void ShortlistMethod::open_source(Strategy strategy)
 		.many_fail = filter != nullptr && (steering == nullptr || plan.rest != nullptr || steering->lossy_pages > 0),
 		.budget = filter_strategy == kChooseStrategy && !seeks_nan_ ? this : nullptr,
 		.by_examples = plan.examples ? query.spec.function : InvalidOid,
+		.by_cosine = plan.by_cosine,
 	};
 	inverted::ShortlistSearch *source = inverted::ShortlistSearch::open(plan.index, {query.value, query.is_null},
 																		options, *search_.table, search_.stats);
