@@ -52,7 +52,7 @@ wait
 
 # Removed rows ask for a compaction. Its first pause comes while rows are clustered.
 crash max_worker_processes=0
-new_table 3000 30
+new_table 20000 30
 must -c "DELETE FROM items WHERE id % 10 = 0" "VACUUM items"
 stop_at inverted_compact "$merge_all"
 must "SELECT pg_cancel_backend(pid) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted"
@@ -62,6 +62,6 @@ like "$(cat "$tap_work/stopped")" "canceling statement" "a compaction can be can
 stop_at inverted_compact "$merge_all"
 must "CALL add_rows(30)"
 resume "the next one goes on beside an insertion"
-is "$(stats "rows, pending_rows")" "2730|0" "it flushed the rows that came meanwhile"
+is "$(stats "rows, pending_rows")" "18030|0" "it flushed the rows that came meanwhile"
 exact "after that compaction"
 done_testing

@@ -42,6 +42,7 @@ call PUT kinds '{"vectors": {
 	"usual": {"size": 128, "distance": "Dot"},
 	"disk": {"size": 128, "distance": "Cosine", "on_disk": true},
 	"cold": {"size": 128, "distance": "Euclid", "memory": "cold", "on_disk": false, "hnsw_config": {"on_disk": true}},
+	"cold_l1": {"size": 128, "distance": "Manhattan", "on_disk": true, "hnsw_config": {"on_disk": true}},
 	"binary": {"size": 128, "distance": "Dot", "on_disk": true,
 		"quantization_config": {"binary": {"encoding": "two_bits", "always_ram": true}}},
 	"scalar": {"size": 128, "distance": "Dot", "on_disk": true, "quantization_config": {"scalar": {"type": "int8"}}},
@@ -57,7 +58,7 @@ while read -r vector want; do
 done <<'CASES'
 usual compact|int16|rabitq|4 cached
 disk compact|heap|rabitq|4 cached
-cold compact|heap|rabitq|4 cold
+cold_l1 compact|heap|scalar|0 cold
 binary compact|heap|rabitq|2 pinned
 scalar compact|heap|scalar|0 cached
 l1 compact|heap|scalar|0 cached
@@ -66,6 +67,7 @@ wide compact|heap|rabitq|1 cached
 bytes compact|heap|rabitq|4 cached
 short plain|float32|none|0 cached
 CASES
+is "$(sql "SELECT similarity FROM inverted_stats('$(index kinds cold)')") $(placement kinds cold)" "l2 cold" "all on disk gives lists"
 others() { for vector in multi unset in_ram on_disk; do placement kinds "$vector"; done | xargs; }
 is "$(others)" "cached cached pinned cold" "inverted indexes have placements too"
 restart QDRANT__STORAGE__LOW_MEMORY_MODE=no_resident

@@ -1,5 +1,6 @@
 # definitions.py: attaching, detaching, migrations, and what the API leaves to SQL.
 
+import math
 import os
 import re
 import threading
@@ -92,6 +93,16 @@ def test_odd_names_partitions_and_materialized_views_work(node, sql):
     frozen = attach(node, sql, "frozen", f"id_column => 'id', {EUCLID}")
     same(frozen.grpc().retrieve("frozen", [1])[0].payload, {"huge": str(10**400)})
     frozen.refuses(400, "read-only", "POST", "/points/delete", {"points": [1]})
+
+
+def test_an_inverted_index_gives_the_distance_and_serves_searches(node, sql):
+    sql("""CREATE TABLE listed AS SELECT i AS id, ARRAY[cos(i), sin(i)]::vector(2) AS v FROM generate_series(1, 5000) i;
+        ALTER TABLE listed ADD PRIMARY KEY (id); CREATE INDEX ON listed USING inverted (v vector_l2_ops); ANALYZE listed""")
+    api = attach(node, sql, "listed", "")
+    same(api.info()["config"]["params"]["vectors"]["distance"], "Euclid")
+    same(api("/points/query", {"query": [math.cos(7), math.sin(7)], "limit": 1})["points"][0]["id"], 7)
+    for report in ("/inspect/indexes", "/memory"):
+        api(report, method="GET")
 
 
 def test_migrations_are_followed_also_over_a_restart(node, sql):

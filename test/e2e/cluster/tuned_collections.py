@@ -67,7 +67,8 @@ def settled_indexes(node):
 def searches_use_an_index(node, tuning):
     fill(node, tuning)
     wait_until(lambda: search(node) and settled_indexes(node) == 1, "an index")
-    node.psql(f"SELECT hnsw_merge(oid), hnsw_prewarm(oid) {GRAPHS}")
+    has_lists = tuning.get("hnsw_config", {}).get("on_disk")
+    node.psql(f"SELECT {'inverted_merge(oid)' if has_lists else 'hnsw_merge(oid), hnsw_prewarm(oid)'} {GRAPHS}")
     for more in SEARCHES:
         same(search(node, **more)[0]["id"], 7)
         cost = min(buffers_of_request(node, f"{C}/points/query", {"query": vector(7)} | more) for _ in range(2))

@@ -134,6 +134,14 @@ def targets_are_accepted(peers):
     peers[0].delete(path)
 
 
+def lists_wait_for_all_peers(peers):
+    cold = {"vectors": {"size": 64, "distance": "Dot", "on_disk": True}, "hnsw_config": {"on_disk": True}}
+    peers[0].put("/collections/cold?timeout=60", cold | {"replication_factor": 3})
+    for peer in peers:
+        same(peer.psql("SELECT count(*) FROM pg_indexes WHERE indexdef ~ 'USING hnsw.*exact=heap'"), "1")
+    peers[0].delete("/collections/cold")
+
+
 def main():
     with Cluster() as cluster:
         first = cluster.peer()
@@ -148,6 +156,7 @@ def main():
             for peer in (first, peers[2]):
                 cluster.case(f"SQL on {peer} reaches both versions", count_is_whole, peer)
             cluster.case("a search with a target recall reaches both versions", targets_are_accepted, peers)
+            cluster.case("a vector on disk gets a graph beside an older peer", lists_wait_for_all_peers, peers)
             cluster.case("shards fail over together beside an older peer", peer_is_given_up, peers)
             cluster.case("the last peer is upgraded", roll, app, peers[2:], new)
             cluster.case("all peers go back", roll, app, peers, old)

@@ -1,0 +1,119 @@
+# lists.py: a vector that stays on disk with its index gets an inverted index, on each replica and after a recovery.
+
+import math
+import random
+import sys
+from pathlib import Path
+
+import pytest
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "snapshots"))
+
+from peers import wait_until
+from tap import same
+from transfers import restore, snapshot_of
+
+SETTINGS = {"postgres.shared_buffers_mb": 64}
+POINTS, DIMENSIONS = 3000, 128
+ON_DISK = {"on_disk": True}
+CONFIG = {
+    "vectors": {"size": DIMENSIONS, "distance": "Euclid"} | ON_DISK,
+    "hnsw_config": {"full_scan_threshold": 10} | ON_DISK,
+    "optimizers_config": {"indexing_threshold": 1},
+    "shard_number": 1,
+}
+C = "/collections/listed"
+
+
+def vector(i):
+    topic, own = random.Random(i % 30), random.Random(i + 100)
+    return [topic.randrange(-9, 10) + own.randrange(-6, 7) for _ in range(DIMENSIONS)]
+
+
+VECTORS = [vector(i) for i in range(POINTS)]
+
+
+def method(peer, name):
+    """Waits for all builds."""
+    wait_until(lambda: peer.get(f"/collections/{name}")["status"] == "green", "the end of all builds")
+    return peer.psql(f"""SELECT amname FROM qdrant_storage.collections, pg_class JOIN pg_am ON pg_am.oid = relam
+        WHERE name = '{name}' AND relname = format('c%s_s0_v1', number)""")
+
+
+def ids(peer, path=C, **body):
+    return [point["id"] for point in peer.post(f"{path}/points/query", body)["points"]]
+
+
+def scans(peer):
+    return int(peer.psql("SELECT sum(idx_scan) FROM pg_stat_all_indexes WHERE indexrelname ~ '_s0_v1$'"))
+
+
+@pytest.fixture(scope="session")
+def peers(cluster):
+    peers = cluster.start(2)
+    peers[0].put(f"{C}?timeout=60", CONFIG | {"replication_factor": 2})
+    peers[0].put(f"{C}/index?wait=true", {"field_name": "tenth", "field_schema": "integer"})
+    points = [{"id": i, "vector": value, "payload": {"tenth": i // 300}} for i, value in enumerate(VECTORS)]
+    peers[0].put(f"{C}/points?wait=true", {"points": points})
+    for peer in peers:
+        wait_until(lambda peer=peer: method(peer, "listed") == "inverted", "lists")
+        peer.psql("SELECT inverted_merge(oid, true) FROM pg_class WHERE relname ~ '_s0_v1$'")
+    return peers
+
+
+def test_every_kind_of_search_finds_its_points(peers):
+    query = vector(POINTS)
+    nearest = sorted(range(POINTS), key=lambda i: math.dist(VECTORS[i], query))[:10]
+    pair = {"positive": 1, "negative": 2}
+    searches = [
+        {"query": query},
+        {"query": query, "filter": {"must": [{"key": "tenth", "range": {"lt": 5}}]}},
+        {"query": query, "params": {"hnsw_ef": 500, "target_recall": 0.99}},
+        {"query": {"recommend": {"positive": [1, 2], "negative": [3], "strategy": "best_score"}}},
+        {"query": {"recommend": {"positive": [1, 2], "negative": [3], "strategy": "sum_scores"}}},
+        {"query": {"discover": {"target": 5, "context": [pair]}}},
+    ]
+    for peer in peers:
+        same(ids(peer, query=query, params={"exact": True}), nearest)
+        before = scans(peer)
+        for search in searches:
+            found = set(ids(peer, **search)) & set(ids(peer, **search | {"params": {"exact": True}}))
+            assert len(found) >= 8, search
+        same(len(ids(peer, query={"context": [pair]})), 10)
+        wait_until(lambda peer=peer, before=before: ids(peer, query=query) and scans(peer) > before, "a scan of lists")
+        same(peer.psql(f"SELECT id FROM qdrant.listed ORDER BY vector <-> '{VECTORS[7]}' LIMIT 1"), "7")
+
+
+def test_reports_cover_the_lists(peers):
+    same(peers[0].get(C)["indexed_vectors_count"], POINTS)
+    for replica in peers[0].get(f"{C}/inspect/indexes")["replicas"]:
+        assert replica["error"] is None and "USING inverted" in str(replica), replica
+    assert peers[0].get(f"{C}/memory")["vectors"][0]["index"]["disk_bytes"] > 0
+    curve = peers[0].post(f"{C}/inspect/recall")["recall"]
+    assert curve[-1]["recall"] > 0.95, curve
+
+
+def test_cosine_vectors_serve_both_operators_in_sql(peers):
+    peers[0].put("/collections/unit?timeout=60", CONFIG | {"vectors": {"size": DIMENSIONS, "distance": "Cosine"} | ON_DISK, "replication_factor": 2})
+    peers[0].put("/collections/unit/points?wait=true", {"batch": {"ids": list(range(POINTS)), "vectors": VECTORS}})
+    same(method(peers[0], "unit"), "inverted")
+    for operator in ("<#>", "<=>"):
+        search = f"SELECT id FROM qdrant_local.unit ORDER BY vector {operator} '{VECTORS[7]}' LIMIT 1"
+        same(peers[0].psql(search), "7")
+        assert "_s0_v1" in peers[0].psql(f"EXPLAIN {search}"), operator
+
+
+def test_a_snapshot_has_lists_and_a_patch_changes_the_index(cluster, peers):
+    node = cluster.single(name="apart").start()
+    restore(node, "copied", snapshot_of(peers[0], "listed"))
+    same(method(node, "copied"), "inverted")
+    for change, wanted in (
+        ({"hnsw_config": {"m": 8}}, "inverted"),
+        ({"hnsw_config": {"on_disk": False}}, "hnsw"),
+        ({"vectors": {"": {"hnsw_config": ON_DISK}}}, "inverted"),
+    ):
+        node.patch("/collections/copied", change)
+        same(method(node, "copied"), wanted, change)
+        same(ids(node, "/collections/copied", query=VECTORS[7], limit=1), [7])
+    node.restart()
+    same(method(node, "copied"), "inverted")
