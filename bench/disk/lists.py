@@ -27,7 +27,7 @@ RECALL, DEFAULT_EF, FEWER_QUERIES, GRAPH_INSERTS = 0.95, 100, 200, 20_000
 EFS = tuple(round(5 * 1.4**step) for step in range(17))
 FILTERS = {1: "no filter", 10: "10 % match", 100: "1 % match"}
 SETTINGS = ("autovacuum=off", "jit=off", "max_worker_processes=0", "max_parallel_maintenance_workers=0",
-            "max_wal_size=16GB", "checkpoint_timeout=1h", "hnsw.use_copy=off", "plan_cache_mode=force_generic_plan")  # fmt: skip
+            "max_wal_size=4GB", "checkpoint_timeout=1h", "hnsw.use_copy=off", "plan_cache_mode=force_generic_plan")  # fmt: skip
 
 
 def encode_halves(vector: Matrix) -> bytes:

@@ -30,9 +30,22 @@ make_vectors() {
 	elif [ "$SET" = pooled768 ]; then
 		embed pooled.py
 	else
+		[ "$ROWS" -le 1000000 ] || generate_in_pieces
 		generate "$BASE" base 0 "$ROWS"
 		generate "$QUERY_FILE" queries 0 "$QUERIES"
 	fi
+}
+
+# The generator holds its rows in memory.
+generate_in_pieces() {
+	local first
+	for ((first = 0; first < ROWS; first += 1000000)); do
+		generate "$BASE.piece" base "$first" "$((ROWS - first < 1000000 ? ROWS - first : 1000000))"
+		tail -c +"$((first > 0 ? 9 : 1))" "$BASE.piece"
+		rm "$BASE.piece"
+	done >"$BASE.partial"
+	perl -e 'print pack("V", shift)' "$ROWS" | dd of="$BASE.partial" conv=notrunc status=none
+	mv "$BASE.partial" "$BASE"
 }
 
 embed() { # SCRIPT
