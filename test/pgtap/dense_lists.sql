@@ -161,6 +161,15 @@ SELECT throws_ok('ALTER INDEX lists SET (lists_per_row = 3)', '22023');
 SELECT cmp_ok(inverted_prewarm('lists') * 2, '<', segment_pages, 'prewarming leaves out the fine codes') FROM inverted_stats('lists');
 DROP INDEX lists;
 
+-- These rows differ by less than their codes can tell.
+CREATE TABLE near AS SELECT i AS id, ARRAY(SELECT sin((i % 5 + 1) * j * j) + 0.003 * random() FROM generate_series(1, 128) j)::vector(128) AS v
+	FROM generate_series(1, 4000) i;
+CREATE INDEX lists ON near USING inverted (v vector_l2_ops);
+SELECT cmp_ok(inverted_recall('lists', 50), '>=', 0.95::float8, 'near copies are told apart');
+SELECT is(count(*), 40::bigint, 'each finds itself') FROM near a, LATERAL (SELECT id FROM near ORDER BY v <-> a.v LIMIT 1) b
+	WHERE a.id % 99 = 0 AND a.id = b.id;
+DROP INDEX lists;
+
 -- A young table: no dimensions in its type, NULLs first, and too few rows for a centre.
 CREATE TABLE young (id int, v vector) WITH (autovacuum_enabled = off);
 INSERT INTO young SELECT i, CASE WHEN i > 2000 THEN noise(i, 16000) END FROM generate_series(1, 2003) i;

@@ -3,12 +3,14 @@
  *
  *   1. Add the pending rows and the segments.
  *   2. Call scan_lists() until it returns false.
- *   3. Take rows from next() and measure them, until it has none that could be among the nearest.
- *   4. Unless is_settled(), repeat all with Care::kCodes. If rows are still missing, add_last_rows() gives more.
+ *   3. Take rows from next(), measure them and tell_distance(), until it has none that could be among the nearest.
+ *   4. Unless is_settled(), repeat all with Care::kCodes and `measured_limit`. If rows are still missing, add_last_rows() gives more.
  *
  * The rules of vecext/postings/pages.h hold. src/core/ivf/README.md explains when a scan ends.
  */
 #pragma once
+
+#include <cmath>
 
 #include "vecext/ivf/codes.h"
 #include "vecext/postings/segment.h"
@@ -51,6 +53,8 @@ struct SearchOptions {
 	/* About one in so many of the nearest rows is missed. At least 1. */
 	double effort = 20;
 	Care care = Care::kNone;
+	/* The graph distance of the last row wanted, in an earlier search. Entries within it are kept, whatever leads. */
+	float measured_limit = HUGE_VALF;
 	bool nulls_first = false, nan_first = false;
 	bool include_killed = false; /* for standbys, which cannot trust the hint */
 };
@@ -59,6 +63,7 @@ struct FoundRow {
 	postings::Row row;
 	RowPlace place;
 	bool has_passed; /* otherwise only may_pass() was asked */
+	float bound;     /* a likely lower one of its graph distance; NaN without an estimate */
 };
 
 struct SearchCounters {
@@ -81,6 +86,8 @@ public:
 
 	/* Gives a row that may be nearer than this graph distance, or that has no estimate. */
 	virtual bool next(float limit, FoundRow &found) = 0;
+	/* Rows with equal estimates and equal distances are copies. After many of them, next() skips the others. */
+	virtual void tell_distance(const FoundRow &found, double distance) = 0;
 	/* Whether the leaders were true enough, given the graph distance of the last row wanted. */
 	virtual bool is_settled(float last_distance) const = 0;
 	/* Lets next() give the NULLs and zeros that sort last. */

@@ -67,7 +67,7 @@ public:
 		const uint32_t count =
 			std::min(std::clamp(segment->lists_scanned() / 8, 1U, kMostListsPerStep), segment->lists_left());
 		const uint64_t before = segment->codes_scanned();
-		if (!segment->scan(count, {limit(), deviations_}, *test_, fresh_))
+		if (!segment->scan(count, {reach(), deviations_}, *test_, fresh_))
 			return false;
 		counters_->lists += count;
 		counters_->coarse_codes += segment->codes_scanned() - before;
@@ -90,15 +90,26 @@ public:
 				continue;
 			}
 			kept_.pop_back();
-			if (find_live_row(entry, found))
+			if (!is_surplus_copy(entry) && find_live_row(entry, found)) {
+				found.bound = entry.lower;
 				return true;
+			}
 		}
 		return false;
 	}
 
+	void tell_distance(const FoundRow &found, double distance) override
+	{
+		copies_ = found.bound == copy_bound_ && distance == copy_distance_ ? copies_ + 1 : 1;
+		copy_bound_ = found.bound;
+		copy_distance_ = distance;
+	}
+
 	bool is_settled(float last_distance) const override
 	{
-		return options_.care == Care::kCodes || last_distance <= limit();
+		const bool is_last =
+			options_.care == Care::kCodes && (options_.measured_limit < HUGE_VALF || !(last_distance < HUGE_VALF));
+		return is_last || last_distance <= limit();
 	}
 
 	bool add_last_rows() override
@@ -124,6 +135,11 @@ private:
 	};
 
 	float limit() const { return leaders_.size() < depth_ ? HUGE_VALF : leaders_[0].upper; }
+	/* Where rows differ less than their estimates err, the leaders are only the luckiest. */
+	float reach() const
+	{
+		return options_.measured_limit < HUGE_VALF ? std::max(limit(), options_.measured_limit) : limit();
+	}
 
 	/* The segment where a code is most likely to be a leader. Null if few enough are likely to be missing. Leaders
 	 * that were found late suggest that more will come. README.md has the measurements behind the constants. */
@@ -155,7 +171,6 @@ private:
 		return leaders_.size() < depth_ || all_missing * options_.effort > static_cast<double>(depth_) ? best : nullptr;
 	}
 
-	/* Equal estimates come from copies of a row. A search needs only a few of them, however many there are. */
 	bool keep_fresh_entries()
 	{
 		const auto others =
@@ -165,25 +180,22 @@ private:
 		std::make_heap(fresh_.begin(), heap_end, is_worse);
 		for (; heap_end != fresh_.begin() && fresh_[0].upper < limit() && status_.is_ok(); heap_end--) {
 			std::pop_heap(fresh_.begin(), heap_end, is_worse);
-			NearEntry &entry = heap_end[-1];
-			if (const float upper = entry.upper; !is_surplus_copy(upper) && try_as_leader(entry))
-				keep(entry, upper);
+			if (try_as_leader(heap_end[-1]))
+				kept_.push_back(heap_end[-1]);
 		}
 		for (const std::span<NearEntry> rest : {std::span(fresh_.begin(), heap_end), std::span<NearEntry>(others)})
 			for (const NearEntry &entry : rest)
-				if (entry.lower < limit() && !is_surplus_copy(entry.upper))
-					keep(entry, entry.upper);
+				if (entry.lower < reach())
+					kept_.push_back(entry);
 		fresh_.clear();
 		return status_.is_ok();
 	}
 
-	bool is_surplus_copy(float upper) const { return upper == last_upper_ && copies_ >= depth_; }
-
-	void keep(const NearEntry &entry, float upper)
+	/* Near copies have equal codes too, so only their distances can tell. */
+	bool is_surplus_copy(const NearEntry &entry) const
 	{
-		copies_ = upper == last_upper_ ? copies_ + 1 : 1;
-		last_upper_ = upper;
-		kept_.push_back(entry);
+		return entry.lower == copy_bound_ &&
+			   static_cast<double>(copies_) >= static_cast<double>(depth_) + options_.effort;
 	}
 
 	/* False if the row is dead or fails the test. */
@@ -210,7 +222,7 @@ private:
 	{
 		if (!keep_fresh_entries())
 			return;
-		const auto far = std::ranges::partition(kept_, [&](const NearEntry &entry) { return entry.lower < limit(); });
+		const auto far = std::ranges::partition(kept_, [&](const NearEntry &entry) { return entry.lower < reach(); });
 		kept_.resize(static_cast<uint32_t>(far.begin() - kept_.begin()));
 		const std::span<NearEntry> likely(kept_.begin(), std::min<uint64_t>(depth_, kept_.size()));
 		std::ranges::nth_element(kept_, kept_.begin() + likely.size(), {}, &NearEntry::lower);
@@ -243,7 +255,7 @@ private:
 
 	bool find_live_row(const NearEntry &entry, FoundRow &found)
 	{
-		found = {entry.row, {0, postings::kNoBlock, entry.document}, entry.has_passed};
+		found = {entry.row, {0, postings::kNoBlock, entry.document}, entry.has_passed, NAN};
 		if (entry.segment == kPendingSegment)
 			return true;
 		RowEntry stored = {};
@@ -289,8 +301,9 @@ private:
 	ArenaVector<NearEntry> fresh_; /* of the current step */
 	ArenaVector<NearEntry> kept_;  /* after the scan, a heap with the least bound on top */
 	ArenaVector<Leader> leaders_;  /* a heap with the worst on top */
-	float last_upper_ = 0;
-	uint64_t copies_ = 0; /* entries in a row that were kept with that bound */
+	float copy_bound_ = NAN;
+	double copy_distance_ = 0;
+	uint64_t copies_ = 0; /* the last so many rows had both */
 	ArenaVector<PendingRow> unranked_pending_;
 	ArenaVector<FoundRow> unranked_;
 };

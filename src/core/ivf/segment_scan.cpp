@@ -14,6 +14,9 @@ namespace {
 /* Copies of this size stay in the first cache while they are scanned. */
 constexpr size_t kBytesAtOnce = 32768;
 
+/* The standard deviation of a product with a 4-bit code, for vectors of length 1 and times the root of the dimensions. */
+constexpr float kErrorOfFourBits = 0.1F;
+
 constexpr auto ranks_later = [](const auto &a, const auto &b) { return a.key > b.key; };
 
 } /* namespace */
@@ -40,7 +43,6 @@ bool SegmentScan::open(const Query *query)
 bool SegmentScan::rank_lists()
 {
 	constexpr uint32_t kMostHeads = 256;
-	constexpr float kErrorOfFourBits = 0.1F;
 	const Sizes &sizes = segment_.sizes;
 	const uint32_t heads = segment_.source.segment().terms + 1;
 	const auto at_once = static_cast<uint32_t>(std::min<size_t>(2 * kBytesAtOnce / sizes.head, kMostHeads));
@@ -96,6 +98,16 @@ bool SegmentScan::scan(uint32_t count, ScanBounds bounds, RowTest &test, ArenaVe
 	return std::ranges::all_of(lists, [&](const RankedList &list) { return scan_list(list, bounds, test, near); });
 }
 
+/* A 1-bit code estimates the fine code, and not the row. In a tight list, the error of that one is the larger. */
+float SegmentScan::least_error_of(const RankedList &list, float square_to_mean) const
+{
+	constexpr float kMargin = 2, kQueryRounding = 0.1F, kFloatRounding = 1e-6F;
+	const float unit = kMargin * kErrorOfFourBits * query_->coder()->product_weight() *
+					   std::sqrt(list.mean_square / static_cast<float>(query_->coarse().padded));
+	return unit * (std::sqrt(square_to_mean) + kQueryRounding * query_->fine().norm) +
+		   kFloatRounding * (std::fabs(query_->fine().base) + list.mean_square);
+}
+
 /* The rounding of the query makes errors as if it were farther from the list's mean. Scales are negative. */
 bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near)
 {
@@ -106,7 +118,7 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 	const float square = std::max(length * length + list.mean_square - 2 * list.product, 0.0F);
 	const float error = -list.error * std::sqrt(square + rounding * rounding * static_cast<float>(coarse.padded));
 	const float base = query_->fine().base - query_->coder()->product_weight() * list.product;
-	const float slack = bounds.deviations * error;
+	const float least_error = least_error_of(list, square);
 	const size_t at_once = std::max<size_t>(2 * kBytesAtOnce / sizes.block, 1);
 	const uint8_t *block = nullptr;
 	uint64_t leads = 0;
@@ -120,14 +132,17 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 		const auto &entries = *reinterpret_cast<const BlockEntries *>(block + sizes.block_codes);
 		float estimates[kBlockSlots];
 		scan_code_block(coarse, reinterpret_cast<const uint64_t *>(block), entries.add, entries.scale, estimates);
+		float errors[kBlockSlots];
 		uint32_t nearer = 0;
-		for (uint32_t slot = 0; slot < kBlockSlots; slot++)
-			nearer += base + estimates[slot] - slack * entries.scale[slot] < bounds.limit ? 1 : 0;
+		for (uint32_t slot = 0; slot < kBlockSlots; slot++) {
+			errors[slot] = std::max(error * entries.scale[slot], least_error);
+			nearer += base + estimates[slot] - bounds.deviations * errors[slot] < bounds.limit ? 1 : 0;
+		}
 		for (uint32_t slot = 0; nearer > 0 && slot < kBlockSlots; slot++) {
-			if (!(base + estimates[slot] - slack * entries.scale[slot] < bounds.limit))
+			if (!(base + estimates[slot] - bounds.deviations * errors[slot] < bounds.limit))
 				continue;
 			nearer--;
-			leads += base + estimates[slot] + error * entries.scale[slot] < bounds.limit ? 1 : 0;
+			leads += base + estimates[slot] + errors[slot] < bounds.limit ? 1 : 0;
 			const uint32_t document = entries.documents[slot];
 			const Row row = postings::read_row(entries.rows, slot).row();
 			if (document >= segment_.coded_documents() || row.offset == 0)
@@ -135,7 +150,7 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 			if (!test.may_pass(row) || is_met(document))
 				continue;
 			near.push_back({0, 0, row, document, place_, false, false});
-			near.back().set_estimate({bounded(base + estimates[slot]), bounded(error * entries.scale[slot], 1e37F)},
+			near.back().set_estimate({bounded(base + estimates[slot]), bounded(errors[slot], 1e37F)},
 									 bounds.deviations);
 		}
 	}

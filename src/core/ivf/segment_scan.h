@@ -62,6 +62,7 @@ private:
 	};
 
 	bool rank_lists();
+	float least_error_of(const RankedList &list, float square_to_mean) const;
 	bool scan_list(const RankedList &list, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near);
 	bool is_met(uint32_t document);
 

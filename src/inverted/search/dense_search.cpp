@@ -34,7 +34,7 @@ PGFunction dense_operator(ValueKind kind, Metric metric)
 /* One scan of one copy of the metapage. Its memory is that of the search's work. */
 class DenseSearch::Pass final : ivf::RowTest {
 public:
-	Pass(DenseSearch &owner, const MetaPage &meta, uint64 k)
+	Pass(DenseSearch &owner, const MetaPage &meta, uint64 k, float measured_limit)
 		: owner_(&owner), meta_(&meta), reader_(owner.index_, meta), nearest_(owner.work_context_, k)
 	{
 		const Arena work = pg::context_arena(owner.work_context_);
@@ -49,6 +49,7 @@ public:
 			.wanted = k,
 			.effort = owner.effort_,
 			.care = owner.care_,
+			.measured_limit = measured_limit,
 			.nulls_first = owner.options_.order.nulls_first,
 			.nan_first = owner.options_.order.nan_first,
 			.include_killed = owner.include_killed_,
@@ -84,12 +85,23 @@ public:
 				count++;
 			read_ahead({rows, count});
 			for (const ivf::FoundRow &found : std::span(rows, count))
-				if (found.has_passed || passes(found.row, found.place))
-					nearest_.add(owner_->add_measured(found.row, owner_->measure(found.row)));
+				if (found.has_passed || passes(found.row, found.place)) {
+					const candidates::Distance distance = owner_->add_measured(found.row, owner_->measure(found.row));
+					nearest_.add(distance);
+					search_->tell_distance(found, distance.value);
+				}
 			if (is_spent())
 				return false;
 		}
 		return search_->status().is_ok();
+	}
+
+	float limit() const
+	{
+		const double last = nearest_.value().value;
+		if (query_ == nullptr)
+			return HUGE_VALF;
+		return query_->graph_distance(owner_->options_.by_cosine ? (last - 1) * owner_->query_length_ : last);
 	}
 
 	bool is_settled() const { return search_->is_settled(limit()); }
@@ -132,14 +144,6 @@ private:
 		}
 		pending_status_ = reader.status();
 		return pending_status_.is_ok();
-	}
-
-	float limit() const
-	{
-		const double last = nearest_.value().value;
-		if (query_ == nullptr)
-			return HUGE_VALF;
-		return query_->graph_distance(owner_->options_.by_cosine ? (last - 1) * owner_->query_length_ : last);
 	}
 
 	void read_ahead(std::span<const ivf::FoundRow> rows) const
@@ -196,16 +200,17 @@ candidates::Stop DenseSearch::find_nearest(uint64 k)
 	MetaPage meta = read_meta(index_);
 	bool is_done = false;
 	const auto search = [&] {
-		for (;; care_ = ivf::Care::kCodes) {
+		for (float measured_limit = HUGE_VALF;; care_ = ivf::Care::kCodes) {
 			measured_.clear();
 			MemoryContextReset(work_context_);
 			MemoryContext caller = MemoryContextSwitchTo(work_context_);
-			Pass pass(*this, meta, k);
+			Pass pass(*this, meta, k, measured_limit);
 			const bool is_measured = pass.scan() && pass.measure();
 			is_done = is_measured && pass.is_settled() && pass.measure_last_rows();
 			MemoryContextSwitchTo(caller);
 			if (!is_measured || pass.is_settled())
 				return pass.status();
+			measured_limit = pass.limit();
 		}
 	};
 	retry_after_merges(index_, meta, search(), search);

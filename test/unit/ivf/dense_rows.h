@@ -109,12 +109,14 @@ public:
 				if (!filter(row.row.block))
 					continue;
 				const double measured = distance(vector, row.row.block);
+				search->tell_distance(row, measured);
 				found.insert(std::ranges::upper_bound(found, measured), measured);
 				found.resize(std::min<size_t>(found.size(), options.wanted));
 				limit = found.size() < options.wanted ? limit : query.graph_distance(found.back());
 			}
 			if (!search->status().is_ok() || search->is_settled(limit))
 				return search->status();
+			options.measured_limit = limit;
 		}
 	}
 
