@@ -39,7 +39,9 @@ def normalized(matrix: Matrix) -> Matrix:
     return np.asarray(matrix / np.sqrt(np.einsum("ij,ij->i", matrix, matrix))[:, None], np.float32)
 
 
-def exact_neighbours(base: Matrix, queries: Matrix, k: int, one_in: int = 1, prepare: Callable[[Matrix], Matrix] = np.ascontiguousarray) -> Ids:
+def exact_neighbours(
+    base: Matrix, queries: Matrix, k: int, one_in: int = 1, prepare: Callable[[Matrix], Matrix] = np.ascontiguousarray
+) -> Ids:
     """The k nearest by Euclidean distance, in no order, among the rows whose id is a multiple of `one_in`."""
     rows = base[::one_in]
     ids, scores = np.zeros((len(queries), k), np.int64), np.full((len(queries), k), np.inf, np.float32)

@@ -65,7 +65,8 @@ class Life:
     def __init__(self, options: argparse.Namespace) -> None:
         self.base, self.queries = read_matrix(options.base), normalized(read_matrix(options.queries))
         self.rounds, self.limit = options.rounds, options.limit
-        self.type, self.encoder = ("halfvec", encode_halves) if self.limit else ("vector", encode)
+        self.type = "halfvec" if self.limit else "vector"
+        self.encoder: Callable[[Matrix], bytes] = encode_halves if self.limit else encode
         self.server = Postgres(options.base.with_suffix(".lists"), options.vecext, self.queries)
         self.efs: dict[str, int] = {}
         say("finding the true neighbours")
@@ -112,7 +113,9 @@ class Life:
         start = time.perf_counter()
         self.record_build(VECEXT, table.index(f"inverted (v {self.type}_cosine_ops)"), table.megabytes())
         record(VECEXT, "build time", time.perf_counter() - start, "s")
-        record(VECEXT, "bytes a row that are placed", table.value("SELECT inverted_prewarm('nearest')") * 8192 / table.rows)
+        record(
+            VECEXT, "bytes a row that are placed", table.value("SELECT inverted_prewarm('nearest')") * 8192 / table.rows
+        )
 
     def record_build(self, name: str, seconds: float, megabytes: float) -> None:
         record(name, "build: CPU per row", seconds / len(self.base) * 1e6, "us")
@@ -121,7 +124,9 @@ class Life:
     def build_graph(self, table: Table) -> None:
         say("building the graph")
         table.run("SET maintenance_work_mem = '5GB'")
-        seconds = table.cpu_seconds_of("CREATE INDEX graph ON items USING hnsw (v vector_cosine_ops) WITH (exact = heap)")
+        seconds = table.cpu_seconds_of(
+            "CREATE INDEX graph ON items USING hnsw (v vector_cosine_ops) WITH (exact = heap)"
+        )
         self.record_build(GRAPH, seconds, table.megabytes(GRAPH))
 
     def search(self, indexes: Mapping[str, Index]) -> None:
@@ -175,7 +180,9 @@ class Life:
         """Filling it would take too long. So it gets a few mixtures of its rows, which are then taken back."""
         count = min(GRAPH_INSERTS, len(self.base) // 2)
         with self.indexes(table)[GRAPH].alone(DEFAULT_EF):
-            self.insert(GRAPH, "fill", table, iter(self.base[:count] + self.base[-count:]), "SELECT hnsw_merge('graph')")
+            self.insert(
+                GRAPH, "fill", table, iter(self.base[:count] + self.base[-count:]), "SELECT hnsw_merge('graph')"
+            )
         table.run("DROP INDEX graph")
         table.run("VACUUM items")
 
@@ -204,8 +211,12 @@ class Life:
             self.insert(VECEXT, label, table, (self.base[row] for row in order))
             table.run("ANALYZE items")
             found = fresh.search(self.queries, Request(self.efs[VECEXT]))[1]
-            record(VECEXT, f"{label}: recall", recall([order[ids].tolist() for ids in map(list, found)], self.truths[1]))
-            record(VECEXT, f"{label}: pages per search", fresh.buffers(self.queries[:FEWER_QUERIES], self.efs[VECEXT])[0])
+            record(
+                VECEXT, f"{label}: recall", recall([order[ids].tolist() for ids in map(list, found)], self.truths[1])
+            )
+            record(
+                VECEXT, f"{label}: pages per search", fresh.buffers(self.queries[:FEWER_QUERIES], self.efs[VECEXT])[0]
+            )
 
 
 def measure_in_memory(life: Life, parts: list[str]) -> None:
@@ -243,7 +254,14 @@ def measure_within_limit(life: Life) -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    for option, kind in (("base", Path), ("queries", Path), ("vecext", str), ("parts", str), ("rounds", int), ("limit", int)):
+    for option, kind in (
+        ("base", Path),
+        ("queries", Path),
+        ("vecext", str),
+        ("parts", str),
+        ("rounds", int),
+        ("limit", int),
+    ):
         parser.add_argument(f"--{option}", type=kind, required=True)
     options = parser.parse_args()
     life = Life(options)

@@ -94,7 +94,10 @@ def test_reports_cover_the_lists(peers):
 
 
 def test_cosine_vectors_serve_both_operators_in_sql(peers):
-    peers[0].put("/collections/unit?timeout=60", CONFIG | {"vectors": {"size": DIMENSIONS, "distance": "Cosine"} | ON_DISK, "replication_factor": 2})
+    peers[0].put(
+        "/collections/unit?timeout=60",
+        CONFIG | {"vectors": {"size": DIMENSIONS, "distance": "Cosine"} | ON_DISK, "replication_factor": 2},
+    )
     peers[0].put("/collections/unit/points?wait=true", {"batch": {"ids": list(range(POINTS)), "vectors": VECTORS}})
     same(method(peers[0], "unit"), "inverted")
     for operator in ("<#>", "<=>"):
