@@ -49,7 +49,9 @@ public:
 		Clusters clusters(arena_, *coder_, lists.segment_mean(), rows_->size(), options_);
 		draw_sample(clusters);
 		Status status = clusters.learn();
-		if (!status.is_ok() || !(status = assign_rows(clusters)).is_ok())
+		if (status.is_ok())
+			status = assign_rows(clusters);
+		if (!status.is_ok())
 			return status;
 		plan_lists();
 		distribute();
