@@ -9,7 +9,8 @@ import pytest
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "snapshots"))
 
-from peers import wait_until
+from external_postgres import Server
+from peers import wait_for_agreement, wait_until
 from tap import same
 from transfers import restore, snapshot_of
 
@@ -120,3 +121,22 @@ def test_a_snapshot_has_lists_and_a_patch_changes_the_index(cluster, peers):
         same(ids(node, "/collections/copied", query=VECTORS[7], limit=1), [7])
     node.restart()
     same(method(node, "copied"), "inverted")
+
+
+def test_a_peer_with_an_older_extension_keeps_the_cluster_at_graphs(cluster):
+    server = Server(cluster.directory / "older").start()
+    try:
+        server.sql("CREATE EXTENSION vecext VERSION '0.3.0'")
+        new = cluster.peer().start()
+        old = cluster.peer({"postgres.url": f"host={server.socket} port=5432 user=postgres"}, new).start()
+        wait_for_agreement([new, old])
+        new.put("/collections/before?timeout=60", CONFIG | {"replication_factor": 2})
+        same(method(new, "before"), "hnsw")
+        old.stop()
+        server.sql("ALTER EXTENSION vecext UPDATE")
+        wait_for_agreement([new, old.start()])
+        patch = {"hnsw_config": ON_DISK}
+        wait_until(lambda: new.patch("/collections/before", patch) and method(new, "before") == "inverted", "lists")
+        old.stop()
+    finally:
+        server.control("remove")
