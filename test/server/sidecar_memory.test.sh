@@ -67,7 +67,7 @@ wide compact|heap|rabitq|1 cached
 bytes compact|heap|rabitq|4 cached
 short plain|float32|none|0 cached
 CASES
-is "$(sql "SELECT similarity FROM inverted_stats('$(index kinds cold)')") $(placement kinds cold)" "l2 cold" "all on disk gives lists"
+is "$(sql "SELECT metric FROM inverted_stats('$(index kinds cold)')") $(placement kinds cold)" "l2 cold" "all on disk gives lists"
 others() { for vector in multi unset in_ram on_disk; do placement kinds "$vector"; done | xargs; }
 is "$(others)" "cached cached pinned cold" "inverted indexes have placements too"
 restart QDRANT__STORAGE__LOW_MEMORY_MODE=no_resident
