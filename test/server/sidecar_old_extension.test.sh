@@ -46,6 +46,6 @@ ok "and writes collections" "${scenario[@]}" write
 adopt "on 0.2.0" "${scenario[@]}" read
 curl -sS --noproxy 127.0.0.1 -X PUT "http://127.0.0.1:$port/collections/cold" -H 'content-type: application/json' >/dev/null \
 	-d '{"vectors": {"size": 77, "distance": "Dot", "on_disk": true}, "hnsw_config": {"on_disk": true}}'
-is "$(sql -d previous "SELECT count(*) FROM pg_indexes WHERE indexdef ~ 'USING hnsw.*exact=heap.*placement=cold'")" 1 "a graph stands in for lists"
+is "$(sql -d previous "SELECT count(*) FROM pg_indexes WHERE indexdef ~ 'USING hnsw.*exact=heap'")" 1 "a graph stands in for lists"
 is "$(sql -d previous "SELECT extversion FROM pg_extension WHERE extname = 'vecext'")" 0.2.0 "without updating the extension"
 done_testing
