@@ -54,14 +54,14 @@ SegmentList smallest_first(SegmentList list)
 /* The most of the smallest segments that grow enough by their merge. Otherwise one that has many dead rows. */
 SegmentList choose_similar(const SegmentList &sorted, ValueKind kind)
 {
-	constexpr double kLeastGrowth = 3.5;
+	constexpr double kLeastGrowth = 3.5, kLeastGrowthWhenFull = 1.5;
 	MergeGroup group = {kind}, best = {kind};
 	for (const Segment &segment : sorted.all()) {
 		if (!group.has_room(segment))
 			break;
 		group.add(segment);
-		if (static_cast<double>(group.rows) >= kLeastGrowth * live_rows(segment) ||
-			group.rows > ivf::kFullSegmentRows * 3 / 4)
+		const double growth = group.rows > ivf::kFullSegmentRows * 3 / 4 ? kLeastGrowthWhenFull : kLeastGrowth;
+		if (static_cast<double>(group.rows) >= growth * live_rows(segment))
 			best = group.list.count > 1 ? group : best;
 	}
 	for (const Segment &segment : sorted.all())
