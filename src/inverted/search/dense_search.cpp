@@ -86,7 +86,8 @@ public:
 			read_ahead({rows, count});
 			for (const ivf::FoundRow &found : std::span(rows, count))
 				if (found.has_passed || passes(found.row, found.place)) {
-					const candidates::Distance distance = owner_->add_measured(found.row, owner_->measure(found.row));
+					const candidates::Distance distance =
+						owner_->add_measured(found.row, &owner_->distance_, owner_->query_);
 					nearest_.add(distance);
 					search_->tell_distance(found, distance.value);
 				}
@@ -179,10 +180,11 @@ private:
 
 DenseSearch::DenseSearch(Relation index, OpclassTraits traits, NullableDatum query, const ShortlistOptions &options,
 						 candidates::Table &table, candidates::SearchStats &stats)
-	: ShortlistSearch(index, options, table, stats), metric_(dense_metric(traits.similarity)),
-	  distance_(dense_operator(traits.kind, options.by_cosine ? Metric::kCosine : metric_)), query_(query),
+	: ShortlistSearch(index, options, table, stats), metric_(dense_metric(traits.similarity)), query_(query),
 	  effort_(search_effort(index)), care_(options.many_fail ? ivf::Care::kRows : ivf::Care::kNone)
 {
+	distance_.fn_addr = dense_operator(traits.kind, options.by_cosine ? Metric::kCosine : metric_);
+	distance_.fn_mcxt = CurrentMemoryContext;
 	if (query.isnull)
 		return;
 	query_.value = PointerGetDatum(PG_DETOAST_DATUM_COPY(query.value));
@@ -215,16 +217,6 @@ candidates::Stop DenseSearch::find_nearest(uint64 k)
 	};
 	retry_after_merges(index_, meta, search(), search);
 	return is_done ? candidates::Stop::kComplete : candidates::Stop::kOverBudget;
-}
-
-candidates::Distance DenseSearch::measure(postings::Row row)
-{
-	CHECK_FOR_INTERRUPTS();
-	const NullableDatum value = query_.isnull ? query_ : table_->value_of(tid_of(row));
-	if (value.isnull)
-		return options_.order.of_null();
-	stats_->distances++;
-	return options_.order.of(DatumGetFloat8(DirectFunctionCall2(distance_, value.value, query_.value)));
 }
 
 } /* namespace vecext::inverted */

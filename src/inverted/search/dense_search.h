@@ -22,10 +22,9 @@ private:
 	class Pass;
 
 	candidates::Stop find_nearest(uint64 k) override;
-	candidates::Distance measure(postings::Row row);
 
 	Metric metric_;
-	PGFunction distance_;
+	FmgrInfo distance_ = {};
 	NullableDatum query_;
 	std::span<const float> values_; /* of the query; empty if codes cannot order the rows */
 	bool measures_all_ = false;

@@ -157,7 +157,7 @@ ExampleSearch::Outcome ExampleSearch::follow(NullableDatum probe, uint64 k)
 		for (const candidates::Candidate &found : batch) {
 			if (!may_pass(row_of(found.tid)))
 				continue;
-			const candidates::Distance distance = add_measured(row_of(found.tid), measure(found.tid));
+			const candidates::Distance distance = add_measured(row_of(found.tid), &operator_, query_);
 			scored++;
 			good +=
 				!scores_all && (distance.rank != candidates::DistanceRank::kNumber || distance.value <= good_distance_);
@@ -167,16 +167,6 @@ ExampleSearch::Outcome ExampleSearch::follow(NullableDatum probe, uint64 k)
 	if (stop != candidates::Stop::kNone)
 		return stop == candidates::Stop::kOverBudget ? Outcome::kOverBudget : Outcome::kAllRows;
 	return good < k ? Outcome::kLimit : Outcome::kEnough;
-}
-
-candidates::Distance ExampleSearch::measure(const ItemPointerData &tid)
-{
-	CHECK_FOR_INTERRUPTS();
-	const NullableDatum value = query_.isnull ? query_ : table_->value_of(tid);
-	if (value.isnull)
-		return options_.order.of_null();
-	stats_->distances++;
-	return options_.order.of(DatumGetFloat8(FunctionCall2(&operator_, value.value, query_.value)));
 }
 
 } /* namespace vecext::inverted */

@@ -26,7 +26,6 @@ private:
 
 	candidates::Stop find_nearest(uint64 k) override;
 	Outcome follow(NullableDatum probe, uint64 k);
-	candidates::Distance measure(const ItemPointerData &tid);
 
 	OpclassTraits traits_;
 	FmgrInfo operator_;

@@ -68,6 +68,16 @@ candidates::Distance ShortlistSearch::add_measured(postings::Row row, candidates
 	return distance;
 }
 
+candidates::Distance ShortlistSearch::add_measured(postings::Row row, FmgrInfo *function, NullableDatum query)
+{
+	CHECK_FOR_INTERRUPTS();
+	const NullableDatum value = query.isnull ? query : table_->value_of(tid_of(row));
+	if (value.isnull)
+		return add_measured(row, options_.order.of_null());
+	stats_->distances++;
+	return add_measured(row, options_.order.of(DatumGetFloat8(FunctionCall2(function, value.value, query.value))));
+}
+
 bool ShortlistSearch::may_pass(postings::Row row) const
 {
 	return table_->may_pass(tid_of(row)) && !std::ranges::binary_search(taken_, address_of(row));

@@ -60,6 +60,8 @@ protected:
 	 * that there are no more if it has fewer. */
 	virtual candidates::Stop find_nearest(uint64 k) = 0;
 	candidates::Distance add_measured(postings::Row row, candidates::Distance distance);
+	/* The same with the distance that an operator's function gives for the row's value and the query. */
+	candidates::Distance add_measured(postings::Row row, FmgrInfo *function, NullableDatum query);
 
 	bool is_listed(postings::RowEntry entry) const { return include_killed_ ? !entry.is_removed() : entry.is_live(); }
 	/* False for the rows that were returned. */
