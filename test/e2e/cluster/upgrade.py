@@ -136,7 +136,7 @@ def targets_are_accepted(peers):
 
 def lists_wait_for_all_peers(peers):
     cold = {"vectors": {"size": 64, "distance": "Dot", "on_disk": True}, "hnsw_config": {"on_disk": True}}
-    peers[0].put("/collections/cold?timeout=60", cold | {"replication_factor": 3})
+    peers[0].put("/collections/cold?timeout=60", cold | {"shard_number": 1, "replication_factor": 3})
     for peer in peers:
         same(peer.psql("SELECT count(*) FROM pg_indexes WHERE indexdef ~ 'USING hnsw.*exact=heap'"), "1")
     peers[0].delete("/collections/cold")
