@@ -102,8 +102,12 @@ std::string TableShape::subquery() const
 {
 	const TableShape table{.attached = attached, .is_target = true};
 	std::string list = table.id() + " AS id, 0::bigint AS version";
-	for (const AttachedColumn &column : attached->vectors)
+	for (const AttachedColumn &column : attached->vectors) {
 		list += fmt::format(", {}::{} AS {}", table.value(column), column.sql_type, column.alias);
+		if (!column.indexed_as.empty())
+			list += fmt::format(", {}::{}({}) AS {}{}", table.value(column), column.indexed_as, column.dimensions,
+								column.alias, kIndexedCast);
+	}
 	for (const AttachedColumn &column : attached->keys)
 		list += fmt::format(", {} AS {}", table.value(column), column.alias);
 	if (attached->has_payload_column())

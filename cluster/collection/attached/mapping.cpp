@@ -134,6 +134,7 @@ struct MappingReader {
 		if (column.name == text_or_empty(description, "id_column")) {
 			table.id = column;
 			table.id.alias = "id";
+			table.has_unique_id = members::flag_from(json["is_unique"]);
 		} else if (column.name == text_or_empty(description, "payload_column")) {
 			table.payload = column;
 		} else if (members::optional_member(description["distances"], column.name)) {
@@ -168,8 +169,12 @@ struct MappingReader {
 				params.multivector = model::MultiVectorComparator::kMaxSim;
 		}
 		for (const element index : indexes_on(json))
-			if (text_or_empty(index, "distance") == members::text_from(distance))
+			if (const std::string cast = text_or_empty(index["options"], "cast");
+				text_or_empty(index, "distance") == members::text_from(distance) &&
+				(cast.empty() || (!table.indexes.contains(column.alias) && (base == "vector" || base == "halfvec")))) {
 				table.indexes[column.alias] = text_or_empty(index, "name");
+				column.indexed_as = cast;
+			}
 		/* Only the planner knows the indexes behind a view. */
 		const bool has_index = table.indexes.contains(column.alias) || (table.is_view && table.hides_rows);
 		stored.vectors.push_back({name, column.alias, has_index ? "the application's" : ""});

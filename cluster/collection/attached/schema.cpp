@@ -31,15 +31,30 @@ CREATE TABLE IF NOT EXISTS qdrant_storage.attached_aliases (
 )sql";
 
 /* `base` is the name of the type behind domains, or of an array's elements. It is "label" for a string that SQL's
- * equality does not compare as JSON does. */
+ * equality does not compare as JSON does. A vector without dimensions takes those of an index on its cast.
+ *
+ * An index on a cast has the place of its column, and the option `cast`. The text of its expression would need a lock,
+ * so its nodes are read: they must be one column, casts, and their constants. */
 constexpr char kDescribingFunctions[] = R"sql(
+CREATE OR REPLACE FUNCTION qdrant_storage.cast_indexes_of(relation oid) RETURNS TABLE (index oid, place smallint, base name,
+	modifier integer, is_partial boolean)
+LANGUAGE plpgsql STABLE ROWS 1 SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+	RETURN QUERY SELECT i.indexrelid, substring(i.indexprs::text FROM ':varattno (\d+)')::smallint, t.typname, a.atttypmod,
+		i.indpred IS NOT NULL
+	FROM pg_index i JOIN pg_opclass o ON o.oid = i.indclass[0] JOIN pg_type t ON t.oid = o.opcintype
+		JOIN pg_attribute a ON (a.attrelid, a.attnum) = (i.indexrelid, 1)
+	WHERE i.indrelid = relation AND i.indisvalid AND i.indkey[0] = 0 AND t.typname IN ('vector', 'halfvec') AND a.atttypmod > 0
+		AND i.indexprs::text !~ '\{(?!FUNCEXPR |VAR |CONST )|:funcformat [^12]|\{VAR .*\{VAR ';
+END $$;
+
 CREATE OR REPLACE FUNCTION qdrant_storage.columns_of(relation oid) RETURNS TABLE (place smallint, name name, base text,
 	sql_type text, modifier integer, is_array boolean, is_vector boolean, is_nullable boolean, is_generated boolean,
 	is_unique boolean, may_select boolean, may_update boolean, revision text)
 LANGUAGE plpgsql STABLE ROWS 20 SET search_path = pg_catalog, pg_temp SET jit = off AS $$
 BEGIN
-	RETURN QUERY SELECT a.attnum, a.attname, e.base, format_type(t.oid, t.modifier), t.modifier, e.oid <> t.oid,
-		e.base IN ('vector', 'halfvec', 'sparsevec', 'multivec') AND e.oid = t.oid AND t.modifier > 0,
+	RETURN QUERY SELECT a.attnum, a.attname, e.base, format_type(t.oid, m.modifier), m.modifier, e.oid <> t.oid,
+		e.base IN ('vector', 'halfvec', 'sparsevec', 'multivec') AND e.oid = t.oid AND m.modifier > 0,
 		NOT a.attnotnull, a.attgenerated <> '' OR a.attidentity = 'a',
 		EXISTS (SELECT FROM pg_index i WHERE i.indrelid = relation AND i.indisunique AND i.indisvalid
 			AND i.indnkeyatts = 1 AND i.indkey[0] = a.attnum AND i.indpred IS NULL),
@@ -54,7 +69,9 @@ BEGIN
 				WHEN e.typtype = 'e' OR NOT (SELECT l.collisdeterministic FROM pg_collation l WHERE l.oid = a.attcollation) THEN 'label'
 				WHEN e.typtype IN ('b', 'r', 'm') THEN e.typname::text ELSE '' END AS base
 			FROM pg_type e WHERE e.oid = (SELECT CASE o.typcategory WHEN 'A' THEN o.typelem ELSE o.oid END
-				FROM pg_type o WHERE o.oid = t.oid)) e
+				FROM pg_type o WHERE o.oid = t.oid)) e,
+		LATERAL (SELECT CASE WHEN t.modifier < 0 AND e.base IN ('vector', 'halfvec') THEN (SELECT coalesce(max(x.modifier), -1)
+			FROM qdrant_storage.cast_indexes_of(relation) x WHERE x.place = a.attnum AND NOT x.is_partial) ELSE t.modifier END) m (modifier)
 	WHERE a.attrelid = relation AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum;
 END $$;
 
@@ -62,11 +79,12 @@ CREATE OR REPLACE FUNCTION qdrant_storage.indexes_of(relation oid) RETURNS TABLE
 	class name, distance text, options jsonb)
 LANGUAGE plpgsql STABLE ROWS 5 SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-	RETURN QUERY SELECT i.indkey[0], CASE c.relkind WHEN 'i' THEN c.oid::regclass::text ELSE '' END, o.opcname,
+	RETURN QUERY SELECT coalesce(x.place, i.indkey[0]), CASE c.relkind WHEN 'i' THEN c.oid::regclass::text ELSE '' END, o.opcname,
 		'{"cosine": "Cosine", "l2": "Euclid", "ip": "Dot", "l1": "Manhattan"}'::jsonb ->> split_part(o.opcname, '_', 2),
 		(SELECT coalesce(jsonb_object_agg(option_name, option_value), '{}') FROM pg_attribute a, pg_options_to_table(a.attoptions)
-			WHERE a.attrelid = c.oid AND a.attnum = 1)
+			WHERE a.attrelid = c.oid AND a.attnum = 1) || jsonb_build_object('cast', x.base)
 	FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid JOIN pg_opclass o ON o.oid = i.indclass[0]
+		LEFT JOIN qdrant_storage.cast_indexes_of(relation) x ON x.index = c.oid
 	WHERE i.indrelid = relation AND i.indisvalid ORDER BY c.oid;
 END $$;
 
@@ -114,7 +132,7 @@ BEGIN
 		ELSIF c.part = 'id' AND (c.is_array OR c.base NOT IN ('int2', 'int4', 'int8', 'uuid', 'point_id')) THEN
 			problem := format('has type %s, not an integer type, uuid or point_id', c.sql_type);
 			hint := 'Pass another id_column, or attach a view that casts the id.';
-		ELSIF c.part = 'id' AND NOT c.is_unique AND r.relkind IN ('r', 'p') THEN
+		ELSIF c.part = 'id' AND NOT c.is_unique AND r.relkind = 'r' THEN
 			problem := 'is not unique';
 			hint := format('Run CREATE UNIQUE INDEX ON %s (%I), or attach a view.', shown, c.name);
 		ELSIF c.part = 'payload' AND (c.is_array OR c.base NOT IN ('json', 'jsonb')) THEN
@@ -177,7 +195,10 @@ BEGIN
 	a.name := coalesce(collection, a.table_name);
 	a.payload_column := payload_column;
 	a.id_column := coalesce(id_column, (SELECT attname FROM pg_index JOIN pg_attribute ON (attrelid, attnum) = (indrelid, indkey[0])
-		WHERE indrelid = relation AND indisprimary AND indnkeyatts = 1));
+		WHERE indrelid = relation AND indisprimary AND indnkeyatts = 1),
+		(SELECT min(attname::text)::name FROM pg_constraint JOIN pg_partitioned_table ON partrelid = conrelid
+			JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey) AND attnum <> ALL (partattrs)
+		WHERE conrelid = relation AND contype = 'p' HAVING count(*) = 1));
 	IF EXISTS (SELECT FROM qdrant_storage.settings WHERE name = 'cluster') THEN
 		RAISE feature_not_supported USING MESSAGE = 'a peer of a cluster cannot attach tables';
 	ELSIF a.table_name IS NULL THEN
@@ -235,7 +256,7 @@ DECLARE
 	item text;
 BEGIN
 	FOR item IN SELECT 'FUNCTION ' || oid::regprocedure FROM pg_proc
-			WHERE pronamespace = 'qdrant_storage'::regnamespace AND proowner <> catalog_owner AND proname IN ('columns_of',
+			WHERE pronamespace = 'qdrant_storage'::regnamespace AND proowner <> catalog_owner AND proname IN ('cast_indexes_of', 'columns_of',
 				'indexes_of', 'check_attachment', 'describe_attachments', 'attach_table', 'detach_table', 'attached_tables')
 		UNION ALL SELECT 'TABLE ' || oid::regclass FROM pg_class WHERE relnamespace = 'qdrant_storage'::regnamespace
 			AND relowner <> catalog_owner AND relname IN ('attachments', 'attached_aliases', 'sql_writes')

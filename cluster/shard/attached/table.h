@@ -59,6 +59,9 @@ constexpr int64_t largest_integer(ColumnType type)
 	return type == ColumnType::kInt2 ? INT16_MAX : type == ColumnType::kInt4 ? INT32_MAX : INT64_MAX;
 }
 
+/* In TableShape::subquery(), the cast that an index has follows its vector. It has that alias with this ending. */
+inline constexpr char kIndexedCast[] = "_cast";
+
 struct AttachedColumn {
 	std::string name;
 	std::string alias;                    /* in TableShape::subquery() */
@@ -66,7 +69,8 @@ struct AttachedColumn {
 	ColumnType type = ColumnType::kOther; /* of an array, its elements' */
 	std::string base;                     /* the name of `type`; "" for a composite, or a domain in an array */
 	bool is_array = false, is_nullable = true, is_generated = false, may_update = false;
-	uint32_t dimensions = 0; /* of a vector */
+	uint32_t dimensions = 0;  /* of a vector */
+	std::string indexed_as{}; /* "vector" or "halfvec", if only an index on that cast serves its distance */
 };
 
 /* Where the values of a payload path are. */
@@ -78,13 +82,14 @@ struct FieldPlace {
 std::string_view first_key(std::string_view path);
 
 struct AttachedTable {
-	std::string relation;      /* quoted, with its schema */
-	std::string description;   /* the catalog's JSON that all of this was read from */
-	size_t fingerprint = 0;    /* of the description */
-	std::string problem;       /* why it cannot be used */
-	bool is_view = false;      /* plain or materialized */
-	bool hides_rows = false;   /* a plain view, or a table with row-level security */
-	bool has_children = false; /* by INHERITS */
+	std::string relation;       /* quoted, with its schema */
+	std::string description;    /* the catalog's JSON that all of this was read from */
+	size_t fingerprint = 0;     /* of the description */
+	std::string problem;        /* why it cannot be used */
+	bool is_view = false;       /* plain or materialized */
+	bool hides_rows = false;    /* a plain view, or a table with row-level security */
+	bool has_children = false;  /* by INHERITS */
+	bool has_unique_id = false; /* an index of the id alone enforces it */
 
 	AttachedColumn id;
 	std::vector<AttachedColumn> vectors, keys;

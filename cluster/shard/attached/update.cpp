@@ -383,6 +383,9 @@ UpdateOutcome update_attached_table(postgres::Pool &pool, ShardSchema schema, co
 	if (schema.shape.attached->is_view)
 		throw model::wrong_input("The attached view " + schema.shape.attached->relation +
 								 " is read-only. Write its tables with SQL");
+	if (!schema.shape.attached->has_unique_id)
+		throw model::wrong_input("The attached table " + schema.shape.attached->relation +
+								 " is read-only, because no index keeps its ids unique. Write it with SQL");
 	check_write_filter(pool, schema, operation, deadline);
 	schema.shape.is_target = true;
 	TableWriter writer(schema, pool.types());

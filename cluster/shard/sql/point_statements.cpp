@@ -5,6 +5,7 @@
 
 #include "model/rows.h"
 #include "postgres/nul_escape.h"
+#include "shard/attached/table.h"
 #include "shard/sql/read_statements.h"
 #include "shard/sql/search_settings.h"
 #include "shard/sql/sparse_sql.h"
@@ -32,9 +33,20 @@ SearchSql dense_search_sql(const VectorColumn &vector, const VectorSearch &searc
 			" ORDER BY " + order + (is_descending(vector.params, search.scorer) ? ", t.id DESC" : ", t.id")};
 }
 
+/* What an approximate search measures where an attached table has its index on a cast. */
+VectorColumn as_indexed(VectorColumn vector, const AttachedColumn &column)
+{
+	vector.column += kIndexedCast;
+	vector.params.datatype = column.indexed_as == "halfvec" ? model::Datatype::kFloat16 : model::Datatype::kFloat32;
+	return vector;
+}
+
 SearchSql search_parts(const ReadTarget &target, const VectorSearch &search, Parameters *parameters)
 {
 	const VectorColumn &vector = target.schema.vector(search.vector);
+	if (const auto &table = target.schema.shape.attached;
+		table && !search.exact && !table->vector(vector.column).indexed_as.empty())
+		return dense_search_sql(as_indexed(vector, table->vector(vector.column)), search, target.extension, parameters);
 	return vector.sparse ? sparse_search_sql(target.schema, target.table, search, parameters)
 						 : dense_search_sql(vector, search, target.extension, parameters);
 }

@@ -1,5 +1,6 @@
 # definitions.py: attaching, detaching, migrations, and what the API leaves to SQL.
 
+import json
 import math
 import os
 import re
@@ -93,6 +94,38 @@ def test_odd_names_partitions_and_materialized_views_work(node, sql):
     frozen = attach(node, sql, "frozen", f"id_column => 'id', {EUCLID}")
     same(frozen.grpc().retrieve("frozen", [1])[0].payload, {"huge": str(10**400)})
     frozen.refuses(400, "read-only", "POST", "/points/delete", {"points": [1]})
+
+
+def test_an_index_on_a_cast_gives_the_distance_and_serves_searches(node, sql):
+    sql("""CREATE TABLE broad (id int PRIMARY KEY, v vector(3072)); CREATE TABLE sizeless (id int PRIMARY KEY, v vector);
+        INSERT INTO broad SELECT i, ARRAY[cos(i), sin(i)]::vector || array_fill(0, '{3070}')::vector FROM generate_series(1, 600) i;
+        INSERT INTO sizeless SELECT id, subvector(v, 1, 2) FROM broad;
+        CREATE INDEX ON broad USING hnsw ((subvector(v, 1, 9)::vector(9)) vector_l2_ops);
+        CREATE INDEX broad_cast ON broad USING hnsw ((v::halfvec(3072)) halfvec_cosine_ops);
+        CREATE INDEX sizeless_cast ON sizeless USING hnsw ((v::vector(2)) vector_cosine_ops); ANALYZE broad, sizeless""")
+    for name, size in (("broad", 3072), ("sizeless", 2)):
+        api = attach(node, sql, name, "")
+        same(api.info()["config"]["params"]["vectors"], {"size": size, "distance": "Cosine"})
+        stored = [1.0001, 1.0002] + [0] * (size - 2)
+        api.upsert({"id": 0, "vector": stored})
+        for request in ({"query": stored}, {"query": {"recommend": {"positive": [stored], "strategy": "best_score"}}}):
+            assert f"{name}_cast" in json.dumps(api("/inspect/query", request)), name
+        for exact in (False, True):
+            found = api("/points/query", {"query": stored, "limit": 3, "with_vector": True, "params": {"exact": exact}})
+            same({point["id"]: point["vector"] for point in found["points"]}[0], stored)
+
+
+def test_a_table_that_is_partitioned_by_date_is_read_only(node, sql):
+    sql("""CREATE TABLE events (id bigint, at date, v vector(2), PRIMARY KEY (id, at)) PARTITION BY RANGE (at);
+        CREATE TABLE events_old PARTITION OF events FOR VALUES FROM (MINVALUE) TO ('2030-01-01');
+        CREATE TABLE events_new PARTITION OF events DEFAULT;
+        INSERT INTO events SELECT i, date '2029-01-01' + i, ARRAY[i, 0] FROM generate_series(1, 900) i;
+        CREATE INDEX ON events USING hnsw ((v::halfvec(2)) halfvec_l2_ops); ANALYZE events""")
+    api = attach(node, sql, "events", "")
+    search = {"query": [0, 0], "limit": 2, "filter": {"must": [{"key": "at", "range": {"gte": "2029-12-31"}}]}}
+    same([point["id"] for point in api("/points/query", search)["points"]], [364, 365])
+    same((api.count(), api.point(365)["payload"], api.ids(offset=899)), (900, {"at": "2030-01-01"}, [899, 900]))
+    api.refuses(400, "no index keeps its ids unique", "POST", "/points/delete", {"points": [1]})
 
 
 def test_an_inverted_index_gives_the_distance_and_serves_searches(node, sql):
