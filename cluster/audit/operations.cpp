@@ -86,7 +86,7 @@ constexpr NamedOperation kOperations[] = {
 
 std::string_view sql_write_of(std::string_view message)
 {
-	constexpr std::string_view kNames[] = {"sql_insert", "sql_update", "sql_delete"}; /* by rows::Write */
+	constexpr std::string_view kNames[] = {"sql_insert", "sql_update", "sql_delete", "sql_insert"}; /* by rows::Write */
 	rows::Reader in(message);
 	in.number(); /* the version */
 	const uint64_t kind = in.number(std::size(kNames) - 1);

@@ -120,7 +120,7 @@ public:
 	std::vector<model::MatrixRow> search_matrix(const model::MatrixRequest &request, const model::ReadParams &params);
 
 	/* As a table of SQL (model/rows.h). A failed write has changed nothing, unless its error has kPartlyWritten. */
-	model::RowsDescription describe_rows();
+	model::RowsDescription describe_rows(bool with_points);
 	std::string read_rows(const std::shared_ptr<const model::RowQuery> &query, const model::ReadParams &params);
 	void write_rows(const model::RowWrites &writes, const model::UpdateParams &params);
 

@@ -21,7 +21,7 @@ model::Error changed_since_read(const model::PointId &id)
 } /* namespace */
 
 /* A planner waits for the count, and can do without it. */
-model::RowsDescription Collection::describe_rows()
+model::RowsDescription Collection::describe_rows(bool with_points)
 {
 	const StatePtr now = settled_state();
 	refuse_rows_of_table(now->stored);
@@ -30,7 +30,7 @@ model::RowsDescription Collection::describe_rows()
 		description.columns.push_back({column.foreign_name, column.type});
 	try {
 		const model::Deadline soon = std::chrono::steady_clock::now() + std::chrono::seconds(1);
-		if (now->shards.all().size() >= now->stored.placement.size())
+		if (with_points && now->shards.all().size() >= now->stored.placement.size())
 			description.points = now->reads({soon}).status({}).points;
 	} catch (const model::Error &) {
 		require_alive();

@@ -13,6 +13,7 @@
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "dispatch/embedding.h"
+#include "model/levels.h"
 #include "model/rows.h"
 #include "shard/attached/table.h"
 
@@ -349,15 +350,27 @@ bool Dispatcher::is_strict(const std::string &name)
 	return collection::StrictMode(state->stored.config, state->schema).limits() != nullptr;
 }
 
-model::RowsDescription Dispatcher::describe_rows(const std::string &name)
+model::RowsDescription Dispatcher::describe_rows(const std::string &name, bool with_points)
 {
 	enter_lane("reports", name, std::nullopt);
-	return toc_->get(name)->describe_rows();
+	model::RowsDescription description = toc_->get(name)->describe_rows(with_points);
+	description.version = rows_version();
+	return description;
+}
+
+/* A peer with an older extension has a lower level too. */
+uint64_t Dispatcher::rows_version() const
+{
+	const bool is_new = cluster_ ? model::all_peers_speak(*cluster_->store().state(), model::kLevelRows)
+								 : toc_->pool().extension().has_lists;
+	return is_new ? rows::kNewestVersion : rows::kFirstVersion;
 }
 
 std::string Dispatcher::read_rows(const std::string &name, const model::SharedRowQuery &query,
 								  const model::ReadParams &params)
 {
+	if (query->version > rows::kFirstVersion && query->version > rows_version())
+		throw model::bad_request("A peer or its extension is too old: " + std::string(rows::kUnknownVersion));
 	return find_for_read(name, params)->read_rows(query, params);
 }
 

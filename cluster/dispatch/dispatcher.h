@@ -117,7 +117,7 @@ public:
 
 	/* A collection as a table of SQL (model/rows.h). */
 	bool is_strict(const std::string &name);
-	model::RowsDescription describe_rows(const std::string &name);
+	model::RowsDescription describe_rows(const std::string &name, bool with_points);
 	std::string read_rows(const std::string &name, const std::shared_ptr<const model::RowQuery> &query,
 						  const model::ReadParams &params);
 	void write_rows(const std::string &name, const model::RowWrites &writes, const model::UpdateParams &params);
@@ -170,6 +170,7 @@ public:
 	void end_calls();
 
 private:
+	uint64_t rows_version() const; /* of vecext/row_format.h */
 	std::function<std::shared_ptr<collection::Collection>(const std::string &)> finder(
 		const model::ReadParams &params) const;
 	std::shared_ptr<collection::Collection> find_for_read(const std::string &name,

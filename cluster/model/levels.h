@@ -22,6 +22,7 @@ inline constexpr uint32_t kLevelTokenizerVersion = 6;
 inline constexpr uint32_t kLevelGrowth = 6; /* peers without a vote, and more than 256 shards in a collection */
 inline constexpr uint32_t kLevelMerge = 6;  /* replicate_points into an active key */
 inline constexpr uint32_t kLevelLists = 7;  /* VectorParams::has_lists; a peer also needs the extension for it */
+inline constexpr uint32_t kLevelRows = 7; /* version 2 of vecext/row_format.h; it leaves the cluster's level as it is */
 
 /* Raises the cluster's level. Throws kBadRequest, naming `feature`, while a peer is older. */
 void require_level(ClusterState *state, uint32_t level, const std::string &feature);

@@ -32,12 +32,12 @@ void require_intact(const rows::Reader &in)
 		malformed_rows("the message is cut short, or a number is out of range");
 }
 
-rows::Reader open_rows(std::string_view message)
+uint64_t read_version(rows::Reader &in, uint64_t newest)
 {
-	rows::Reader in(message);
-	if (const uint64_t version = in.number(); version != rows::kVersion)
+	const uint64_t version = in.number();
+	if (version < rows::kFirstVersion || version > newest)
 		malformed_rows("version " + std::to_string(version) + " is not known");
-	return in;
+	return version;
 }
 
 template <class Enum> Enum read_kind(rows::Reader &in, Enum last)
@@ -69,7 +69,9 @@ RowValue read_row_value(rows::Reader &in)
 	require_intact(in);
 	value.is_array = value.type.ends_with("[]");
 	value.type.remove_suffix(value.is_array ? 2 : 0);
-	const bool is_own = value.is_array ? value.type == "point_id" : rows::is_among(value.type, rows::kOwnTypes);
+	const bool is_own = value.is_array
+							? value.type == "point_id"
+							: rows::is_among(value.type, rows::kOwnTypes) || value.type == rows::kTextQueryType;
 	if (!is_own && !builtin_type(value.type))
 		malformed_rows("type " + shown(value.type) + " is not allowed");
 	return value;
@@ -86,9 +88,15 @@ bool is_allowed(const RowTree &tree)
 	case Node::kIsNull:
 		return count == 1 && tree.name.empty();
 	case Node::kFunction:
-		return count > 0 && rows::is_among(tree.name, rows::kFunctions);
+		return count > 0 && rows::is_function(tree.name) && (tree.name != "nullif" || count == 2);
 	case Node::kCast:
 		return count == 1 && builtin_type(tree.name) && builtin_type(tree.name)->is_cast_to;
+	case Node::kIsDistinct:
+		return count == 2 && tree.name.empty();
+	case Node::kCase:
+		return count >= 3 && count % 2 == 1 && tree.name.empty();
+	case Node::kCollate:
+		return count == 1 && (tree.name == rows::kAsciiCollation || tree.name == rows::kUnicodeCollation);
 	default:
 		return rows::is_operator(tree.name) &&
 			   (count == 2 || (count == 1 && tree.kind == Node::kOperator && tree.name == "-"));
@@ -116,7 +124,7 @@ struct TreeReader {
 			malformed_rows("the conditions have more than " + std::to_string(rows::kMaxDepth) + " levels or " +
 						   std::to_string(rows::kMaxNodes) + " parts");
 		RowTree read;
-		read.kind = read_kind(in, Node::kCast);
+		read.kind = read_kind(in, Node::kCollate);
 		if (read.kind == Node::kValue) {
 			if (next_value == values.size())
 				malformed_rows("a value is missing");
@@ -136,6 +144,46 @@ struct TreeReader {
 	}
 };
 
+RowAggregate read_aggregate(TreeReader &trees)
+{
+	RowAggregate aggregate{trees.in.field().value_or(""), trees.list(1)};
+	const size_t count = aggregate.arguments.size();
+	if (!rows::is_among(aggregate.name, rows::kAggregates) || count > 2 || (count == 0 && aggregate.name != "count"))
+		malformed_rows("the aggregate " + shown(aggregate.name) + " with " + std::to_string(count) +
+					   " arguments is not allowed");
+	return aggregate;
+}
+
+void read_additions(TreeReader &trees, RowQuery *query)
+{
+	rows::Reader &in = trees.in;
+	query->date_style = in.field();
+	query->time_zone = in.field();
+	query->by_code_point = in.number(1) == 1;
+	query->id_type = in.field();
+	if (query->id_type && query->id_type != "int8" && query->id_type != "uuid")
+		malformed_rows("ids cannot have the type " + shown(*query->id_type));
+	for (uint64_t count = in.number(kMaxRowColumns); count > 0; count--)
+		query->orders.push_back({trees.tree(1), {in.number(1) == 1, in.number(1) == 1}, in.number(1) == 1});
+	query->keys = trees.list(1);
+	for (uint64_t count = in.number(kMaxRowColumns); count > 0; count--)
+		query->aggregates.push_back(read_aggregate(trees));
+}
+
+void require_parts(const RowQuery &query)
+{
+	const auto is_text = [](const RowValue &value) { return value.type == "text" && !value.is_array && value.bytes; };
+	if (query.kind == rows::Read::kNearest && (!query.distance || !(query.settings.oversampling >= 1)))
+		malformed_rows("a search needs an order, and an oversampling of at least 1");
+	if (query.kind == rows::Read::kFirst && query.orders.empty())
+		malformed_rows("the first rows need an order");
+	if (query.kind == rows::Read::kGroups && query.keys.empty() && query.aggregates.empty())
+		malformed_rows("groups need a key or an aggregate");
+	if (query.kind == rows::Read::kTextCounts &&
+		(query.values.size() != 2 || !std::ranges::all_of(query.values, is_text)))
+		malformed_rows("the counts of a text need a field and words");
+}
+
 } /* namespace */
 
 std::vector<rows::Field> RowValue::elements() const
@@ -152,7 +200,8 @@ std::vector<rows::Field> RowValue::elements() const
 
 RowQuery::RowQuery(std::string bytes, RecallAim recall_aim) : message(std::move(bytes)), aim(recall_aim)
 {
-	rows::Reader in = open_rows(message);
+	rows::Reader in(message);
+	version = read_version(in, rows::kNewestVersion);
 	for (uint64_t count = in.number(rows::kMaxNodes); count > 0; count--)
 		values.push_back(read_row_value(in));
 	columns = read_columns(in);
@@ -160,18 +209,19 @@ RowQuery::RowQuery(std::string bytes, RecallAim recall_aim) : message(std::move(
 	cursor = in.field();
 	settings = {in.number(), in.number(), in.number(std::size(rows::kRescoreNames) - 1),
 				std::bit_cast<double>(in.number()), in.number(1) == 1};
-	kind = read_kind(in, rows::Read::kCount);
+	kind = read_kind(in, version == rows::kFirstVersion ? rows::Read::kCount : rows::Read::kTextCounts);
 	has_key = in.number(1) == 1;
 	TreeReader trees{in, values};
 	if (in.number(1) == 1)
 		distance = trees.tree(1);
 	conditions = trees.list(1);
 	direction = {in.number(1) == 1, in.number(1) == 1};
+	if (version > rows::kFirstVersion)
+		read_additions(trees, this);
 	require_intact(in);
 	if (!in.rest().empty())
 		malformed_rows(std::to_string(in.rest().size()) + " bytes follow the message");
-	if (kind == rows::Read::kNearest && (!distance || !(settings.oversampling >= 1)))
-		malformed_rows("a search needs an order, and an oversampling of at least 1");
+	require_parts(*this);
 }
 
 SharedRowQuery versions_query(std::string_view ids)
@@ -179,7 +229,7 @@ SharedRowQuery versions_query(std::string_view ids)
 	std::string out;
 	const auto numbers = [&](auto... each) { (rows::put_number(out, static_cast<uint64_t>(each)), ...); };
 	const auto fields = [&](auto... each) { (rows::put_field(out, each), ...); };
-	numbers(rows::kVersion, 1), fields("point_id[]", ids);
+	numbers(rows::kFirstVersion, 1), fields("point_id[]", ids);
 	numbers(1), fields("version", "bigint");
 	numbers(rows::kMaxLimit), fields(std::nullopt);
 	numbers(0, 0, 0, 0, 0, rows::Read::kScan, true, 0);
@@ -191,8 +241,9 @@ SharedRowQuery versions_query(std::string_view ids)
 
 RowWrites::RowWrites(std::string_view message)
 {
-	rows::Reader in = open_rows(message);
-	kind = read_kind(in, rows::Write::kDelete);
+	rows::Reader in(message);
+	read_version(in, rows::kFirstVersion);
+	kind = read_kind(in, rows::Write::kInsertNew);
 	columns = read_columns(in);
 	require_intact(in);
 	while (!in.rest().empty()) {

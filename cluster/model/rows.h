@@ -46,6 +46,17 @@ struct RowTree {
 	}
 };
 
+struct RowOrder {
+	RowTree key;
+	rows::Direction direction;
+	bool is_json = false;
+};
+
+struct RowAggregate {
+	std::string_view name;
+	std::vector<RowTree> arguments; /* none for count(*); a second one is the filter */
+};
+
 /* The members point into `message`, which is also how the query travels to other peers. */
 struct RowQuery {
 	explicit RowQuery(std::string bytes, RecallAim recall_aim = {}); /* throws kMalformed */
@@ -54,6 +65,7 @@ struct RowQuery {
 
 	const std::string message;
 	const RecallAim aim; /* travels beside the message, because 0.3.0 refuses a longer one */
+	uint64_t version = rows::kFirstVersion;
 	std::vector<RowValue> values;
 	std::vector<RowColumn> columns;
 	uint64_t limit = 0; /* a page of a scan has about so many rows */
@@ -64,6 +76,13 @@ struct RowQuery {
 	std::vector<RowTree> conditions;
 	std::optional<RowTree> distance; /* a scan only returns it */
 	rows::Direction direction;
+
+	rows::Field date_style, time_zone; /* the caller's, if a tree has dates or times */
+	bool by_code_point = false;        /* the caller's database orders the strings in a jsonb so */
+	rows::Field id_type;               /* "int8" or "uuid": it is an error if a shard has an id of another type */
+	std::vector<RowOrder> orders;      /* of kFirst */
+	std::vector<RowTree> keys;         /* of kGroups */
+	std::vector<RowAggregate> aggregates;
 };
 using SharedRowQuery = std::shared_ptr<const RowQuery>;
 
@@ -91,7 +110,8 @@ struct RowWrites {
 
 struct RowsDescription {
 	std::vector<RowColumn> columns;
-	std::optional<uint64_t> points; /* unset while a shard is down */
+	std::optional<uint64_t> points;         /* unset while a shard is down */
+	uint64_t version = rows::kFirstVersion; /* the newest that all peers know */
 };
 
 /* False for the value that SQL compares with in place of a negative number. */

@@ -48,8 +48,10 @@ SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', 
 		WHEN to_regtype(home || '.vector(1)') IS NOT NULL -- the modifier loads the library, which may be older
 		THEN current_setting('hnsw.raise_ef_search', true) END,
 	CASE WHEN to_regprocedure(home || '.inverted_vector_l2_traits(internal)') IS NULL THEN NULL
-		WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('inverted.effort', true) END
-FROM (SELECT) AS always LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension e
+		WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('inverted.effort', true) END,
+	nullif(datlocprovider = 'b' OR datlocprovider = 'c' AND datcollate ~* '^(C|POSIX|C\.UTF-?8)$', false),
+	nullif(datlocprovider = 'c' AND datctype ~* '^(C|en_..)\.UTF-?8$', false)
+FROM (SELECT * FROM pg_database WHERE datname = current_database()) AS own LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension e
 	WHERE extname IN ('vecext', 'vector') -- the name that requires the other one has no objects
 	ORDER BY EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (e.tableoid, e.oid, e.tableoid))
 	LIMIT 1) AS extension ON true)";
@@ -126,7 +128,9 @@ void Connection::prepare_session(Deadline deadline)
 	extension_ = {{.point_id = oid(3), .vector = oid(4), .sparsevec = oid(5), .multivec = oid(6)},
 				  oid(7) != 0,
 				  !found.is_null(0, 8),
-				  !found.is_null(0, 9)};
+				  !found.is_null(0, 9),
+				  !found.is_null(0, 10),
+				  !found.is_null(0, 11)};
 	Settings settings = {{"plan_cache_mode", "force_generic_plan"}, {"jit", "off"}, {"bytea_output", "hex"}};
 	if (extension_.reads_indexes)
 		settings["vecext.hot_payload_updates"] = "on";
@@ -257,6 +261,12 @@ void Connection::set(const std::string &setting, const std::string &value)
 		return;
 	known = value;
 	waiting_commands_.push_back((is_pooled_ ? "SET LOCAL " : "SET ") + setting + " = " + quote_literal(value));
+}
+
+bool Connection::has_setting(const char *name, std::string_view value) const
+{
+	const char *reported = PQparameterStatus(connection_.get(), name);
+	return reported != nullptr && reported == value;
 }
 
 bool Connection::is_usable()

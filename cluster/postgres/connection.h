@@ -66,6 +66,8 @@ struct Extension {
 	bool reads_indexes = false;  /* it has payload_count() and the rest of 0.3.0, and tables are heaps */
 	bool aims_at_recall = false; /* both its SQL and its library have the recall curves of 0.4.0 */
 	bool has_lists = false;      /* both have the inverted index of dense vectors */
+	bool by_code_point = false;  /* the database's collation orders texts so */
+	bool maps_unicode = false;   /* that collation changes the case of all letters, by no language's own rules */
 };
 
 struct Statement {
@@ -103,6 +105,9 @@ public:
 
 	/* The session's setting for the calls that follow; sent with the next when it changes. */
 	void set(const std::string &setting, const std::string &value);
+
+	/* A setting that the server reports, such as TimeZone. */
+	bool has_setting(const char *name, std::string_view value) const;
 
 	/* Settings for the rest of its life, also for commands. Not within a transaction. */
 	void configure(const Settings &settings, Deadline deadline = kNoDeadline);

@@ -8,6 +8,7 @@
 
 #include "shard/attached/table.h"
 #include "shard/sql/read_statements.h"
+#include "shard/sql/row_indexes.h"
 #include "shard/sql/vector_sql.h"
 #include "shard/table_reader.h"
 
@@ -61,7 +62,10 @@ ReadAnswer LocalShard::read(const ShardSchema &schema, const ReadRequest &reques
 		return table_status(schema, *status, deadline);
 	const OwnTarget own(target(schema));
 	if (own.extension.reads_indexes) {
-		note_partial_indexes(filter_in(request), schema);
+		if (const model::Filter *filter = filter_in(request); filter && points() > kFewPoints)
+			note_partial_indexes(partial_indexes(*filter, schema));
+		if (const auto *rows = std::get_if<RowRead>(&request))
+			note_partial_indexes(RowIndexes(own, *rows->query).partial_indexes());
 		if (const auto *search = std::get_if<VectorSearch>(&request))
 			note_scan(schema.vector(search->vector), *search);
 	}
@@ -125,11 +129,9 @@ bool LocalShard::take_scan(const VectorColumn &vector)
 }
 
 /* Asking again covers a failed build, and a table that a recovery has replaced. */
-void LocalShard::note_partial_indexes(const model::Filter *filter, const ShardSchema &schema)
+void LocalShard::note_partial_indexes(std::map<std::string, std::string> definitions)
 {
-	if (!filter || points() <= kFewPoints)
-		return;
-	for (auto &[suffix, definition] : partial_indexes(*filter, schema)) {
+	for (auto &[suffix, definition] : definitions) {
 		const Time now = std::chrono::steady_clock::now();
 		const std::lock_guard lock(scanned_mutex_);
 		if (now < not_wanted_until_[suffix])

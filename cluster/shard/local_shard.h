@@ -92,7 +92,7 @@ private:
 	ShardStatus table_status(const ShardSchema &schema, const StatusRead &read, model::Deadline deadline);
 	std::vector<uint64_t> points_with_values(const ShardSchema &schema, const std::vector<IndexedField> &fields,
 											 model::Deadline deadline);
-	void note_partial_indexes(const model::Filter *filter, const ShardSchema &schema);
+	void note_partial_indexes(std::map<std::string, std::string> definitions);
 	void note_scan(const VectorColumn &vector, const VectorSearch &search);
 	void record(const std::string &change, postgres::Parameters *parameters); /* with writing_ held */
 

@@ -197,7 +197,7 @@ struct Row {
 
 struct Rows {
 	std::vector<Row> rows;
-	uint64_t count = 0; /* if the query counts */
+	uint64_t count = 0; /* if the query counts; else 1 if the shard declines it (vecext/row_format.h) */
 };
 
 /* A shard's part of a read from SQL, in the order of the query. */
@@ -208,7 +208,7 @@ struct RowRead {
 	SharedFilter filter;
 	model::JsonText key;                /* the shard's; "" for none */
 	std::optional<model::PointId> from; /* inclusive */
-	uint64_t limit = 0;
+	uint64_t limit = 0;                 /* of groups, in bytes */
 };
 
 using ReadRequest = std::variant<Retrieval, ScrollPage, OrderedPage, VectorSearch, Sample, FactsRead, FacetCount,

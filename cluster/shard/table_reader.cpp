@@ -9,10 +9,10 @@
 #include <bit>
 
 #include "model/rows.h"
-#include "postgres/sql_error.h"
 #include "shard/attached/status.h"
 #include "shard/attached/table.h"
 #include "shard/journal/changed_ids.h"
+#include "shard/row_reader.h"
 #include "shard/sql/column_bytes.h"
 #include "shard/sql/read_results.h"
 #include "shard/sql/read_statements.h"
@@ -37,24 +37,6 @@ void describe_search(const VectorColumn &vector, const VectorSearch &search, con
 	span.set_flag(tracing::kExactKey, search.exact);
 	if (!search.exact && !vector.sparse)
 		span.set_number(tracing::kEfKey, static_cast<int64_t>(least_ef(search, extension)));
-}
-
-/* Each search of the API sets these for itself, so none is left behind. */
-void apply_session_settings(const model::RowQuery &query, postgres::Connection &connection)
-{
-	const rows::Settings &settings = query.settings;
-	apply_exactness(settings.exact_search, &connection);
-	connection.set("hnsw.iterative_scan", "off");
-	apply_effort(settings.ef_search, query.aim, &connection);
-	connection.set("hnsw.rescore", std::string(rows::kRescoreNames[settings.rescore]));
-	connection.set("hnsw.oversampling", fmt::to_string(std::min(settings.oversampling, kMaxOversampling)));
-	connection.set("inverted.candidates", std::to_string(std::clamp<uint64_t>(settings.candidates, 1, kMaxCandidates)));
-}
-
-/* An operator or a cast that does not exist for the types of its operands. */
-bool is_type_error(const std::string &sqlstate)
-{
-	return sqlstate.starts_with("428") || sqlstate == "42725";
 }
 
 /* It has an answer() for each request, or two where the kinds of table differ. */
@@ -166,21 +148,16 @@ public:
 		return read_changed_ids(pool_, target.collection, target.shard, read, deadline_);
 	}
 
-	template <class Target> Rows answer(const Target &target, const RowRead &read)
+	Rows answer(const OwnTarget &target, const RowRead &read)
 	{
-		const bool counts = read.query->kind == rows::Read::kCount;
-		if (counts && read.query->conditions.empty() && !read.filter)
+		if (read.query->kind == rows::Read::kCount && read.query->conditions.empty() && !read.filter)
 			return {{}, target.schema.shape.takes_sql_writes ? answer(target, PointCount()) : target.points};
-		try {
-			Result result = select_rows(target, read, Recheck::kDeferred);
-			if (lacks_an_id(result))
-				result = select_rows(target, read, Recheck::kInPlace);
-			return counts ? Rows{{}, static_cast<uint64_t>(result.integer(0, 0))} : Rows{rows_of_result(result)};
-		} catch (const postgres::SqlError &error) {
-			if (is_type_error(error.sqlstate()))
-				throw model::wrong_input(model::bare_text(error));
-			throw;
-		}
+		return read_shard_rows(pool_, target, read, deadline_);
+	}
+
+	static Rows answer(const AttachedTarget &, const RowRead &)
+	{
+		throw model::bad_request("SQL reads an attached table directly");
 	}
 
 private:
@@ -251,16 +228,6 @@ private:
 		for (const VectorColumn &vector : target.schema.vectors)
 			if (vector.varies_in_size())
 				status->sampled_bytes += bytes.stored.at(vector.name);
-	}
-
-	Result select_rows(const ReadTarget &target, const RowRead &read, Recheck recheck)
-	{
-		const postgres::Statement statement = row_statement(target, read, recheck);
-		return pool_.run(deadline_, [&](postgres::Connection &connection) {
-			if (read.query->kind == rows::Read::kNearest)
-				apply_session_settings(*read.query, connection);
-			return connection.execute(statement.sql, statement.parameters, deadline_);
-		});
 	}
 
 	postgres::Pool &pool_;

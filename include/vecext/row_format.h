@@ -9,13 +9,18 @@
  *   tree     number Node, and then: kColumn a column; kValue nothing, as it is the next value;
  *            else field name, list of trees
  *
- *   read     kVersion, list of values, list of columns, number limit, field cursor, the five numbers of Settings,
+ *   read     version, list of values, list of columns, number limit, field cursor, the five numbers of Settings,
  *            number Read, number has_key, list of at most one order, list of conditions, number descending,
- *            number nulls_first
+ *            number nulls_first, and in version 2 the additions
+ *   additions  field DateStyle, field TimeZone, number by_code_point, field type that all ids must fit,
+ *            list of (tree, number descending, number nulls_first, number is_json), list of trees to group by,
+ *            list of aggregates (field name, list of trees: none for count(*), else the argument and perhaps a filter)
  *   answer   number count, field cursor (NULL after the last page), and rows up to the end:
  *            field id, number stamp, number hash of the shard key, field distance, a field for each column
- *   write    kVersion, number Write, list of columns, and rows up to the end:
+ *   write    kFirstVersion, number Write, list of columns, and rows up to the end:
  *            field id, field shard key, number version, number stamp, a field for each column
+ *
+ * Peers of 0.3.0 know only version 1. Each list below tells which version a name needs.
  *
  * Nothing here throws or allocates by itself.
  */
@@ -30,13 +35,44 @@
 
 namespace vecext::rows {
 
-inline constexpr uint64_t kVersion = 1;
+inline constexpr uint64_t kFirstVersion = 1, kNewestVersion = 2;
 
-enum class Read : uint8_t { kScan, kNearest, kCount };
-enum class Write : uint8_t { kInsert, kUpdate, kDelete };
+/* What a server of any release says when it refuses version 2. */
+inline constexpr std::string_view kUnknownVersion = "version 2 is not known";
 
-/* kAny and kAll name their operator, and kCast its type. */
-enum class Node : uint8_t { kColumn, kValue, kAnd, kOr, kNot, kIsNull, kOperator, kAny, kAll, kFunction, kCast };
+/* An answer to kFirst or kGroups that would be too large, or could be wrong, has a cursor and no rows. */
+enum class Read : uint8_t {
+	kScan,
+	kNearest,
+	kCount,
+	/* From version 2 on: */
+	kScanDown,  /* by descending id */
+	kFirst,     /* the first rows of each shard by the orders, not merged */
+	kGroups,    /* the groups of each shard, not merged; their keys and aggregates take the place of columns */
+	kTextCounts /* of each shard, a textquery and its textquery_counts() as texts; the values are a field and words */
+};
+
+/* kInsertNew leaves existing points alone. Servers of version 1 refuse it. */
+enum class Write : uint8_t { kInsert, kUpdate, kDelete, kInsertNew };
+
+/* kAny and kAll name their operator, kCast its type, and kCollate one of the collations below. */
+enum class Node : uint8_t {
+	kColumn,
+	kValue,
+	kAnd,
+	kOr,
+	kNot,
+	kIsNull,
+	kOperator,
+	kAny,
+	kAll,
+	kFunction,
+	kCast,
+	/* From version 2 on: */
+	kIsDistinct,
+	kCase, /* pairs of a condition and a result, and then the default */
+	kCollate
+};
 
 inline constexpr int kMaxDepth = 64, kMaxNodes = 30'000; /* of all trees of a read together */
 inline constexpr uint64_t kMaxLimit = 16'384;
@@ -53,14 +89,28 @@ inline constexpr std::string_view kOtherOperators[] = {"=",  "<>", "~~", "!~~", 
 inline constexpr std::string_view kFunctions[] = {"payload_match", "payload_test", "jsonb_typeof"};
 inline constexpr std::string_view kOwnTypes[] = {"point_id", "vector", "halfvec", "sparsevec", "multivec", "vecquery"};
 
+/* From version 2 on. Beside a text, the orderings and <#> need it too. So do the orderings of jsonb. */
+inline constexpr std::string_view kNewOperators[] = {"~~*", "!~~*", "@@", "@?"};
+inline constexpr std::string_view kNewFunctions[] = {
+	"coalesce", "nullif", "lower",      "upper",     "length",  "abs",          "round",
+	"floor",    "ceil",   "date_trunc", "date_part", "extract", "payload_text", "payload_texts"};
+inline constexpr std::string_view kAggregates[] = {"count", "sum", "min", "max"};
+inline constexpr std::string_view kTextQueryType = "textquery";
+
+/* Both order by code point. The first changes the case of ASCII only. */
+inline constexpr std::string_view kAsciiCollation = "C", kUnicodeCollation = "C.utf8";
+
 struct BuiltinType {
 	std::string_view name;
 	uint32_t oid;
 	bool is_cast_to;
+	uint64_t version = kFirstVersion;
 };
-inline constexpr BuiltinType kBuiltinTypes[] = {{"bool", 16, true},      {"int2", 21, true},    {"int4", 23, true},
-												{"int8", 20, true},      {"float4", 700, true}, {"float8", 701, true},
-												{"numeric", 1700, true}, {"text", 25, false},   {"jsonb", 3802, false}};
+inline constexpr BuiltinType kBuiltinTypes[] = {
+	{"bool", 16, true},      {"int2", 21, true},          {"int4", 23, true},           {"int8", 20, true},
+	{"float4", 700, true},   {"float8", 701, true},       {"numeric", 1700, true},      {"text", 25, false},
+	{"jsonb", 3802, false},  {"date", 1082, true, 2},     {"timestamp", 1114, true, 2}, {"timestamptz", 1184, true, 2},
+	{"uuid", 2950, true, 2}, {"jsonpath", 4072, false, 2}};
 
 inline bool is_among(std::string_view name, std::span<const std::string_view> names)
 {
@@ -70,7 +120,17 @@ inline bool is_among(std::string_view name, std::span<const std::string_view> na
 inline bool is_operator(std::string_view name)
 {
 	return is_among(name, kDistances) || is_among(name, kArithmetic) || is_among(name, kOrderings) ||
-		   is_among(name, kOtherOperators);
+		   is_among(name, kOtherOperators) || is_among(name, kNewOperators);
+}
+
+inline bool is_function(std::string_view name)
+{
+	return is_among(name, kFunctions) || is_among(name, kNewFunctions);
+}
+
+inline bool is_scan(Read kind)
+{
+	return kind == Read::kScan || kind == Read::kScanDown;
 }
 
 /* The session's settings of the same names. */

@@ -19,3 +19,8 @@ CREATE FUNCTION payload_has_value(payload jsonb, path text, type text) RETURNS b
 	AS 'MODULE_PATHNAME', 'vecext_payload_has_value' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE;
 
 COMMENT ON FUNCTION payload_has_value(jsonb, text, text) IS 'whether an index of the type holds a value at the path';
+
+CREATE FUNCTION payload_is_plain(value jsonb, type text) RETURNS boolean
+	AS 'MODULE_PATHNAME', 'vecext_payload_is_plain' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE;
+
+COMMENT ON FUNCTION payload_is_plain(jsonb, text) IS 'whether the value is null, or one that SQL compares as an index of the type does';

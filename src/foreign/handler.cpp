@@ -4,6 +4,7 @@
 #include "foreign/modify.h"
 
 extern "C" {
+#include "commands/defrem.h"
 #include "executor/spi.h"
 #include "parser/parse_type.h"
 #include "utils/builtins.h"
@@ -58,7 +59,8 @@ const char *local_type(const char *remote, const char *schema)
 	return format_type_with_typemod(type, modifier);
 }
 
-char *table_statement(const RemoteTable &table, const char *schema)
+/* `id_type` is null for point_id. */
+char *table_statement(const RemoteTable &table, const char *schema, const char *id_type)
 {
 	const JsonbValue *columns =
 		member_of(result_of(send_request(table.endpoint, {"GET", rows_path(table)})), "columns");
@@ -66,10 +68,31 @@ char *table_statement(const RemoteTable &table, const char *schema)
 	ListCell *name, *type;
 	forboth(name, texts_in(columns, "name"), type, texts_in(columns, "type")) appendStringInfo(
 		list, "%s%s %s", list->len > 0 ? ", " : "", quote_identifier(static_cast<char *>(lfirst(name))),
-		local_type(static_cast<char *>(lfirst(type)), schema));
+		id_type && strcmp(static_cast<char *>(lfirst(name)), "id") == 0
+			? id_type
+			: local_type(static_cast<char *>(lfirst(type)), schema));
 	return psprintf("CREATE FOREIGN TABLE %s (%s) SERVER %s OPTIONS (collection %s)",
 					quote_identifier(table.collection), list->data, quote_identifier(table.endpoint.name),
 					quote_literal_cstr(table.collection));
+}
+
+const char *id_type_in(const List *options)
+{
+	const char *type = nullptr;
+	ListCell *cell;
+	foreach (cell, options) {
+		DefElem *option = lfirst_node(DefElem, cell);
+		if (strcmp(option->defname, "id_type") != 0)
+			ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME), errmsg("invalid option \"%s\"", option->defname),
+							errhint("The only option is id_type.")));
+		type = defGetString(option);
+		if (pg_strcasecmp(type, "point_id") == 0)
+			type = nullptr;
+		else if (pg_strcasecmp(type, "bigint") != 0 && pg_strcasecmp(type, "uuid") != 0)
+			ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+							errmsg("id_type must be bigint, uuid or point_id, not \"%s\"", type)));
+	}
+	return type;
 }
 
 /* LIMIT TO may name an alias, and fails for a name that does not exist. */
@@ -78,9 +101,7 @@ List *import_schema(ImportForeignSchemaStmt *statement, Oid server)
 	if (strcmp(statement->remote_schema, "qdrant") != 0)
 		ereport(ERROR, (errcode(ERRCODE_FDW_SCHEMA_NOT_FOUND),
 						errmsg("the collections are in the schema \"qdrant\", not \"%s\"", statement->remote_schema)));
-	if (statement->options)
-		ereport(ERROR, (errcode(ERRCODE_FDW_INVALID_OPTION_NAME),
-						errmsg("invalid option \"%s\"", linitial_node(DefElem, statement->options)->defname)));
+	const char *id_type = id_type_in(statement->options);
 	const Endpoint endpoint = endpoint_of(server, InvalidOid);
 	const char *schema = schema_of_types();
 	List *names = NIL, *statements = NIL;
@@ -91,7 +112,7 @@ List *import_schema(ImportForeignSchemaStmt *statement, Oid server)
 		names = texts_in(member_of(result_of(send_request(endpoint, {"GET", "/collections"})), "collections"), "name");
 	foreach (cell, names)
 		if (const auto *name = static_cast<const char *>(lfirst(cell)); IsImportableForeignTable(name, statement))
-			statements = lappend(statements, table_statement({endpoint, name}, schema));
+			statements = lappend(statements, table_statement({endpoint, name}, schema, id_type));
 	return statements;
 }
 

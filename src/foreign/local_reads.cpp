@@ -23,6 +23,7 @@ extern "C" {
 
 #include "foreign/options.h"
 #include "foreign/pending_writes.h"
+#include "foreign/view_plans.h"
 
 namespace vecext::foreign {
 
@@ -36,8 +37,12 @@ VECEXT_FUNCTION(vecext_fdw_read_locally)
 							   text_to_cstring(PG_GETARG_TEXT_PP(1))),
 						errhint("Repeat the statement.")));
 	}
-	if (!PG_ARGISNULL(0))
-		refuse_read_after_write(PG_GETARG_OID(0), GetActiveSnapshot());
+	if (!PG_ARGISNULL(0) && has_pending_writes(PG_GETARG_OID(0), GetActiveSnapshot()->curcid))
+		ereport(ERROR,
+				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+				 errmsg("cannot read collection \"%s\" by a plan that was made before this transaction wrote to it",
+						get_rel_name(PG_GETARG_OID(0))),
+				 errhint("Read it from the schema %s, or write the function in PL/pgSQL.", kRemoteSchema)));
 	PG_RETURN_BOOL(true);
 }
 
@@ -176,10 +181,14 @@ void choose_source(Query *view, ViewChoices *choices)
 	Expr *obstacle = local ? obstacle_of(local) : nullptr;
 	if (!obstacle)
 		return;
+	const Oid table = rt_fetch(only_source(view), view->rtable)->relid;
+	if (has_pending_writes(table, InvalidCommandId))
+		return note_plan(table, PlanSource::kWrapperForWrites);
 	if (ActiveSnapshotSet() && !castNode(Const, evaluate_expr(obstacle, TEXTOID, -1, InvalidOid))->constisnull) {
 		choices->has_obstacle = true;
 		return;
 	}
+	note_plan(table, PlanSource::kLocalTables);
 	read_instead(view, local);
 	choices->local++;
 }

@@ -5,8 +5,9 @@
  *
  *   SELECT columns FROM foreign_table WHERE true OR EXISTS (local query WHERE (SELECT read_locally(table, obstacle)))
  *
- * While the obstacle is NULL, a planner hook puts the local query in the place of the foreign table. The rewriter has
- * already locked its tables and applied their policies. read_locally() checks again in the statement's snapshot.
+ * While the obstacle is NULL and no writes are pending, a planner hook puts the local query in the place of the
+ * foreign table. The rewriter has already locked its tables and applied their policies. read_locally() checks again in
+ * the statement's snapshot.
  */
 #pragma once
 

@@ -18,8 +18,9 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
-#include "foreign/options.h"
+#include "foreign/description.h"
 #include "foreign/pending_writes.h"
+#include "foreign/remote_read.h"
 
 namespace vecext::foreign {
 
@@ -29,10 +30,14 @@ namespace {
 enum ReadColumn : uint8_t { kReadId, kReadVersion, kReadKey, kReadStamp };
 constexpr const char *kReadColumnNames[] = {"point_id", "point_version", "point_key", "ctid"};
 
+constexpr char kIdDefinition[] = "id of type point_id, bigint or uuid";
+
 void refuse_on_conflict()
 {
-	ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED), errmsg("a collection does not support ON CONFLICT"),
-					errhint("INSERT replaces an existing point.")));
+	ereport(ERROR,
+			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED), errmsg("a collection does not support this form of ON CONFLICT"),
+			 errhint("A plain INSERT replaces an existing point. Its foreign table also takes ON CONFLICT DO NOTHING "
+					 "without a list of columns.")));
 }
 
 void refuse_version()
@@ -58,6 +63,17 @@ rows::Field field_at(TupleTableSlot *row, AttrNumber column)
 	return encode_value(TupleDescAttr(row->tts_tupleDescriptor, column - 1)->atttypid, value, is_null);
 }
 
+rows::Field id_at(TupleTableSlot *row, AttrNumber column)
+{
+	bool is_null;
+	const Datum value = slot_getattr(row, column, &is_null);
+	if (is_null)
+		return std::nullopt;
+	const IdBytes id =
+		id_of_value(TupleDescAttr(row->tts_tupleDescriptor, column - 1)->atttypid, value, ValueForm::kId);
+	return bytes_of(bytea_of(view_of_id(id)));
+}
+
 class RowWriter {
 public:
 	/* `shape` is the table, or a view of it. `assigned` is as in ExecGetUpdatedCols(), or null for all columns. */
@@ -65,8 +81,8 @@ public:
 		: special_(RelationGetDescr(shape)),
 		  memory_(AllocSetContextCreate(CurrentMemoryContext, "vecext_fdw row", ALLOCSET_DEFAULT_SIZES))
 	{
-		require_column(shape, special_.id, "id point_id");
-		const Message names, head;
+		require_column(shape, special_.id, kIdDefinition);
+		const Message names;
 		for (int i = 0; i < RelationGetNumberOfAttributes(shape) && kind != rows::Write::kDelete; i++) {
 			Form_pg_attribute column = TupleDescAttr(RelationGetDescr(shape), i);
 			const AttrNumber number = column->attnum;
@@ -80,11 +96,8 @@ public:
 			columns_ = lappend_int(columns_, number);
 			put_column(names, column);
 		}
-		head.number(rows::kVersion);
-		head.number(kind);
-		head.number(list_length(columns_));
-		head.append(names.bytes());
-		target_ = write_target(table, user, head.bytes());
+		Form_pg_attribute key = special_.key ? TupleDescAttr(RelationGetDescr(shape), special_.key - 1) : nullptr;
+		target_ = write_target(table, user, {kind, names.bytes(), key ? column_name(key) : ""});
 	}
 
 	/* A join may bring a point several times. As in a table, only the first time counts. */
@@ -95,7 +108,7 @@ public:
 		if (IsA(source, ForeignScan))
 			return;
 		HASHCTL table{};
-		table.keysize = table.entrysize = sizeof(Changed);
+		table.keysize = table.entrysize = sizeof(PointName);
 		table.hcxt = CurrentMemoryContext;
 		changed_ = hash_create("vecext_fdw changed points", 256, &table, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT);
 	}
@@ -106,9 +119,7 @@ public:
 		MemoryContextReset(memory_);
 		MemoryContext before = MemoryContextSwitchTo(memory_);
 		const Message out;
-		const bool has_effect = !read || put_read_point(out, row, read);
-		if (!read)
-			put_new_point(out, row);
+		const bool has_effect = read ? put_read_point(out, row, read) : put_new_point(out, row);
 		ListCell *cell;
 		foreach (cell, columns_)
 			out.field(checked_value(row, lfirst_int(cell)));
@@ -119,41 +130,47 @@ public:
 	}
 
 private:
-	struct Changed {
-		char id[rows::kIdBytes], key_hash[sizeof(uint64)];
-	};
-
-	void put_new_point(const Message &out, TupleTableSlot *row) const
+	bool put_new_point(const Message &out, TupleTableSlot *row) const
 	{
-		const rows::Field id = field_at(row, special_.id);
+		const rows::Field id = id_at(row, special_.id), key = field_at(row, special_.key);
 		if (!id)
 			ereport(ERROR, (errcode(ERRCODE_NOT_NULL_VIOLATION), errmsg("the id of a point cannot be null")));
 		if (special_.version && !slot_attisnull(row, special_.version))
 			refuse_version();
 		out.field(id);
-		out.field(field_at(row, special_.key));
+		out.field(key);
 		out.number(0);
 		out.number(0);
+		return target_->form.kind != rows::Write::kInsertNew || !point_exists({id_of_bytes(*id), key});
+	}
+
+	bool point_exists(const PointName &point) const
+	{
+		if (const std::optional<PointState> written = WrittenPoints(target_->remote, InvalidCommandId).state_of(point))
+			return written->kind != rows::Write::kDelete;
+		StoredVersions stored(target_->remote, target_->form.key_column, {&point.id, 1});
+		for (StoredVersion found{}; stored.next(&found);)
+			if (found.point == point)
+				return true;
+		return false;
 	}
 
 	bool put_read_point(const Message &out, TupleTableSlot *row, TupleTableSlot *read) const
 	{
-		const rows::Field id = field_at(read, read_[kReadId]), key = field_at(read, read_[kReadKey]);
-		if (row && (field_at(row, special_.id) != id || field_at(row, special_.key) != key))
+		const rows::Field id = id_at(read, read_[kReadId]), key = field_at(read, read_[kReadKey]);
+		if (row && (id_at(row, special_.id) != id || field_at(row, special_.key) != key))
 			ereport(ERROR,
 					(errcode(ERRCODE_FEATURE_NOT_SUPPORTED), errmsg("cannot change the id or the shard key of a point"),
 					 errhint("Insert a new point, and delete this one.")));
 		bool is_null, is_known = false;
 		out.field(id);
 		out.field(key);
-		out.number(DatumGetInt64(slot_getattr(read, read_[kReadVersion], &is_null)));
+		const Datum version = slot_getattr(read, read_[kReadVersion], &is_null); /* NULL for a pending insert */
+		out.number(is_null ? 0 : DatumGetInt64(version));
 		out.number(
 			stamp_of(*reinterpret_cast<ItemPointer>(DatumGetPointer(slot_getattr(read, read_[kReadStamp], &is_null)))));
 		if (changed_) {
-			Changed point{};
-			const uint64 hash = std::hash<rows::Field>()(key);
-			id.value_or("").copy(point.id, sizeof(point.id));
-			memcpy(point.key_hash, &hash, sizeof(hash));
+			const PointName point(id_of_bytes(id.value_or("")), key);
 			hash_search(changed_, &point, HASH_ENTER, &is_known);
 		}
 		return !is_known;
@@ -191,7 +208,7 @@ RowWriter *writer_of(const ResultRelInfo *result)
 void add_read_columns(PlannerInfo *root, Index place, RangeTblEntry *, Relation table)
 {
 	const SpecialColumns special(RelationGetDescr(table));
-	require_column(table, special.id, "id point_id");
+	require_column(table, special.id, kIdDefinition);
 	require_column(table, special.version, "version bigint");
 	const auto add = [&](const char *name, AttrNumber column, Oid type) {
 		add_row_identity_var(root, makeVar(static_cast<int>(place), column, type, -1, InvalidOid, 0), place, name);
@@ -209,7 +226,10 @@ void add_read_columns(PlannerInfo *root, Index place, RangeTblEntry *, Relation 
 void begin_writes(ModifyTableState *state, ResultRelInfo *result, rows::Write kind)
 {
 	const auto *plan = reinterpret_cast<const ModifyTable *>(state->ps.plan);
-	if (plan && plan->onConflictAction != ONCONFLICT_NONE)
+	if (plan && plan->onConflictAction == ONCONFLICT_NOTHING &&
+		knows_new_reads(RelationGetRelid(result->ri_RelationDesc), pg::writing_user(result, state->ps.state)))
+		kind = rows::Write::kInsertNew;
+	else if (plan && plan->onConflictAction != ONCONFLICT_NONE)
 		refuse_on_conflict();
 	if (result->ri_FdwState)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
@@ -251,8 +271,7 @@ RowWriter *writer_for_view(Relation view)
 	const Oid table = get_relname_relid(name, get_namespace_oid(kRemoteSchema, false));
 	const auto *options = reinterpret_cast<const ViewOptions *>(view->rd_options);
 	const Oid user = options && options->security_invoker ? GetUserId() : view->rd_rel->relowner;
-	if (get_rel_relkind(table) != RELKIND_FOREIGN_TABLE ||
-		GetFdwRoutineByRelId(table)->BeginForeignModify != begin_modify)
+	if (!is_collection_table(table))
 		ereport(ERROR,
 				(errcode(ERRCODE_UNDEFINED_TABLE), errmsg("view \"%s\" has no table in %s", name, kRemoteSchema)));
 	if (pg_class_aclcheck(table, user, ACL_INSERT) != ACLCHECK_OK)
@@ -283,10 +302,17 @@ void add_modify_methods(FdwRoutine *routine)
 	routine->ExecForeignDelete = delete_row;
 }
 
+bool is_collection_table(Oid table)
+{
+	return get_rel_relkind(table) == RELKIND_FOREIGN_TABLE &&
+		   GetFdwRoutineByRelId(table)->BeginForeignModify == begin_modify;
+}
+
 void check_view_insert(const Query *query)
 {
-	if (query->onConflict &&
-		OidIsValid(get_trigger_oid(rt_fetch(query->resultRelation, query->rtable)->relid, "vecext_insert", true)))
+	const RangeTblEntry *target = query->onConflict ? rt_fetch(query->resultRelation, query->rtable) : nullptr;
+	if (target && (OidIsValid(get_trigger_oid(target->relid, "vecext_insert", true)) ||
+				   (query->onConflict->arbiterElems && is_collection_table(target->relid))))
 		refuse_on_conflict();
 }
 

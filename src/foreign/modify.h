@@ -11,7 +11,11 @@ namespace vecext::foreign {
 
 void add_modify_methods(FdwRoutine *routine);
 
-/* Raises 0A000 if the statement has ON CONFLICT on such a view. PostgreSQL would ignore the clause. */
+/* Whether the relation is a foreign table of this wrapper. */
+bool is_collection_table(Oid table);
+
+/* Raises 0A000 if the statement has ON CONFLICT on such a view, since PostgreSQL would ignore the clause. It does so too
+ * for a list of columns on a foreign table, for which PostgreSQL would ask for an index. */
 void check_view_insert(const Query *query);
 
 } /* namespace vecext::foreign */

@@ -12,6 +12,9 @@ namespace vecext::foreign {
 /* Of a peer's views, and of the foreign tables with the same names. */
 inline constexpr char kViewSchema[] = "qdrant", kRemoteSchema[] = "qdrant_remote";
 
+/* The foreign server by which a node's database reaches that node. */
+inline constexpr char kOwnServer[] = "vecextd";
+
 /* How a user reaches a foreign server. Absent options are null. */
 struct Endpoint {
 	Oid server;

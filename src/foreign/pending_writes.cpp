@@ -1,214 +1,83 @@
 /*
  * pending_writes.cpp: see pending_writes.h.
+ *
+ * A subtransaction's rows are the last ones in the log, so its rollback cuts the log and undoes the last changes.
  */
-#include "foreign/values.h"
-
 #include "foreign/pending_writes.h"
 
 extern "C" {
-#include "access/relation.h"
 #include "access/xact.h"
 #include "catalog/namespace.h"
-#include "catalog/pg_type.h"
-#include "executor/tuptable.h"
-#include "rewrite/rewriteHandler.h"
-#include "storage/predicate.h"
+#include "utils/hsearch.h"
 #include "utils/lsyscache.h"
-#include "utils/memutils.h"
-#include "utils/resowner.h"
-#include "utils/tuplestore.h"
 }
 
-#include "foreign/client.h"
+#include "foreign/row_log.h"
+#include "foreign/transaction.h"
+#include "foreign/view_plans.h"
+#include "pg/arena.h"
 
 namespace vecext::foreign {
 
-struct WriteTarget {
-	Oid table, user;
-	RemoteTable remote;
-	std::string_view head;
+struct WrittenCollection {
+	uint32 number;
+	int64 first_place; /* of its rows; -1 for none */
+	CommandId first_command;
+	HTAB *points;                   /* of WrittenPoint */
+	ArenaVector<uint64> key_hashes; /* all that its points have had; ascending */
 };
 
 namespace {
 
-/* Below the least service.max_request_size_mb. */
-constexpr size_t kBatchBytes = 1'000'000;
-constexpr int kBatchRows = 4096;
+constexpr int32 kNoChange = -1;
 
-/* Consecutive rows of one target and subtransaction. */
-struct WrittenRun {
-	const WriteTarget *target;
-	SubTransactionId subtransaction;
-	CommandId first_command;
-	int64 first, rows;
+struct WrittenPoint {
+	PointName name;
+	int32 first, last; /* changes */
 };
 
-/* All in TopTransactionContext. The store keeps discarded rows too, but no run has them. */
+/* An indexed row. */
+struct PointChange {
+	int64 place;
+	WrittenPoint *point;
+	uint32 target;
+	CommandId command;
+	int32 previous; /* of the same point */
+	int32 earlier;  /* the same, but past updates whose columns this one assigns again */
+};
+
+struct LoggedHead {
+	uint32 bytes, target;
+	CommandId command;
+};
+
+struct SubtransactionStart {
+	SubTransactionId subtransaction;
+	int64 place;
+};
+
+/* All in TopTransactionContext. */
 struct PendingWrites {
-	Tuplestorestate *store;
-	TupleTableSlot *slot;
-	int64 stored;
-	List *targets, *runs;
-	bool is_damaged; /* an error has interrupted a write to the file */
-	bool has_sent;
+	bool has_begun;
+	RowLog log;
+	ArenaVector<const WriteTarget *> targets;
+	ArenaVector<SubtransactionStart> starts;
+	ArenaVector<PointChange> changes;
+	int64 indexed; /* the place of the first row that `changes` lacks */
 } pending;
 
-WrittenRun *last_run()
+Arena transaction_arena()
 {
-	return pending.runs ? static_cast<WrittenRun *>(llast(pending.runs)) : nullptr;
-}
-
-/* Calls send(target, message, is_only). */
-template <class Send> void for_each_batch(const Send &send)
-{
-	const Message batch;
-	const WriteTarget *target = nullptr;
-	int64 position = 0;
-	int rows = 0;
-	bool is_only = true;
-	tuplestore_rescan(pending.store);
-	ListCell *cell;
-	foreach (cell, pending.runs) {
-		const auto *run = static_cast<const WrittenRun *>(lfirst(cell));
-		while (position < run->first + run->rows) {
-			CHECK_FOR_INTERRUPTS();
-			if (!tuplestore_gettupleslot(pending.store, true, false, pending.slot))
-				elog(ERROR, "a pending row is missing");
-			if (position++ < run->first)
-				continue;
-			slot_getallattrs(pending.slot);
-			const std::string_view row = bytes_of(pending.slot->tts_values[0]);
-			if (target != run->target || rows == kBatchRows || batch.bytes().size() + row.size() > kBatchBytes) {
-				if (target)
-					send(*target, batch.bytes(), is_only = false);
-				target = run->target;
-				rows = 0;
-				resetStringInfo(batch.text);
-				batch.append(target->head);
-			}
-			batch.append(row);
-			rows++;
-		}
-	}
-	if (target)
-		send(*target, batch.bytes(), is_only);
-}
-
-enum class SendPass : uint8_t { kOnly, kDryRun, kChecked };
-
-void send_batch(const WriteTarget &target, std::string_view batch, SendPass pass)
-{
-	const bool is_dry_run = pass == SendPass::kDryRun;
-	MemoryContext memory = AllocSetContextCreate(CurrentMemoryContext, "vecext_fdw batch", ALLOCSET_SMALL_SIZES);
-	MemoryContext before = MemoryContextSwitchTo(memory);
-	const bool had_sent = pending.has_sent;
-	pending.has_sent = !is_dry_run;
-	const char *path = psprintf("%s%s", rows_path(target.remote),
-								is_dry_run                   ? "&dry_run=true"
-								: pass == SendPass::kChecked ? "&checked=true"
-															 : "");
-	const Reply reply =
-		try_request(target.remote.endpoint, {.method = "PUT", .path = path, .body = batch, .changes = !is_dry_run});
-	if (reply.sqlstate != 0) {
-		pending.has_sent = had_sent || reply.is_in_doubt;
-		raise_failure(
-			{pending.has_sent ? ERRCODE_T_R_STATEMENT_COMPLETION_UNKNOWN : reply.sqlstate, reply.body, false});
-	}
-	MemoryContextSwitchTo(before);
-	MemoryContextDelete(memory);
-}
-
-bool has_locked_table(Node *node, void *)
-{
-	if (node && IsA(node, RangeTblEntry))
-		return castNode(RangeTblEntry, node)->relkind == RELKIND_RELATION &&
-			   pg::holds_lock(castNode(RangeTblEntry, node)->relid, RowShareLock);
-	if (node && IsA(node, Query))
-		return pg::walk_query(castNode(Query, node), has_locked_table, nullptr, QTW_EXAMINE_RTES_BEFORE);
-	return node && pg::walk_expression(node, has_locked_table, nullptr);
-}
-
-/* A peer with all shards can lock their rows. vecextd would wait for this transaction, which waits for vecextd. */
-void refuse_own_locks(const WriteTarget &target)
-{
-	const char *name = get_rel_name(target.table);
-	if (!name || get_rel_namespace(target.table) != get_namespace_oid(kRemoteSchema, true))
-		return;
-	const Oid oid = get_relname_relid(name, get_namespace_oid(kViewSchema, true));
-	if (get_rel_relkind(oid) != RELKIND_VIEW)
-		return;
-	Relation view = relation_open(oid, AccessShareLock);
-	if (has_locked_table(reinterpret_cast<Node *>(get_view_query(view)), nullptr))
-		ereport(ERROR,
-				(errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-				 errmsg("a transaction cannot both lock and write collection \"%s\"", target.remote.collection),
-				 errhint("Leave out FOR UPDATE or LOCK. UPDATE and DELETE notice concurrent changes by themselves.")));
-	relation_close(view, AccessShareLock);
-}
-
-void tell_what_is_written(void *)
-{
-	errcontext("sending rows at COMMIT: %s", pending.has_sent ? "some points may be written" : "no point was written");
-}
-
-/* The server checks a whole batch before it writes. Several batches get a dry run, so that a bad row or a conflict in
- * the last one does not leave the others written. */
-void send_pending()
-{
-	if (pending.is_damaged)
-		ereport(ERROR, (errcode(ERRCODE_TRANSACTION_ROLLBACK),
-						errmsg("the rows for a collection were lost when their temporary file failed")));
-	ErrorContextCallback context = {error_context_stack, tell_what_is_written, nullptr};
-	error_context_stack = &context;
-	ListCell *cell;
-	foreach (cell, pending.targets)
-		refuse_own_locks(*static_cast<const WriteTarget *>(lfirst(cell)));
-	/* PostgreSQL would check after the rows are sent, and its 40001 would invite a second try. */
-	PreCommit_CheckForSerializationFailure();
-	for_each_batch([](const WriteTarget &target, std::string_view batch, bool is_only) {
-		send_batch(target, batch, is_only ? SendPass::kOnly : SendPass::kDryRun);
-	});
-	if (!pending.has_sent)
-		for_each_batch([](const WriteTarget &target, std::string_view batch, bool) {
-			send_batch(target, batch, SendPass::kChecked);
-		});
-	error_context_stack = context.previous;
-}
-
-void at_transaction_event(XactEvent event, void *)
-{
-	if (event == XACT_EVENT_PRE_PREPARE && pending.runs)
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("cannot PREPARE a transaction that has written to a collection")));
-	if (event == XACT_EVENT_PRE_COMMIT && pending.runs)
-		send_pending();
-	if ((event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE) && pending.store)
-		tuplestore_end(pending.store);
-	pending = {};
-}
-
-/* Later subtransactions have higher numbers. */
-void at_subtransaction_event(SubXactEvent event, SubTransactionId own, SubTransactionId, void *)
-{
-	while (event == SUBXACT_EVENT_ABORT_SUB && last_run() && last_run()->subtransaction >= own)
-		pending.runs = list_delete_last(pending.runs);
+	return pg::context_arena(TopTransactionContext);
 }
 
 void begin_pending()
 {
-	static bool is_registered;
-	if (!is_registered) {
-		RegisterXactCallback(at_transaction_event, nullptr);
-		RegisterSubXactCallback(at_subtransaction_event, nullptr);
-		is_registered = true;
-	}
-	TupleDesc row = CreateTemplateTupleDesc(1);
-	TupleDescInitEntry(row, 1, "row", BYTEAOID, -1, 0);
-	pending.slot = MakeSingleTupleTableSlot(row, &TTSOpsMinimalTuple);
-	ResourceOwner owner = CurrentResourceOwner;
-	CurrentResourceOwner = TopTransactionResourceOwner;
-	pending.store = tuplestore_begin_heap(false, false, work_mem);
-	CurrentResourceOwner = owner;
+	follow_transaction();
+	pending.has_begun = true;
+	pending.targets.init(transaction_arena(), 0);
+	pending.starts.init(transaction_arena(), 0);
+	pending.changes.init(transaction_arena(), 0);
 }
 
 bool is_same_collection(const RemoteTable &a, const RemoteTable &b)
@@ -216,68 +85,310 @@ bool is_same_collection(const RemoteTable &a, const RemoteTable &b)
 	return a.endpoint.server == b.endpoint.server && strcmp(a.collection, b.collection) == 0;
 }
 
-} /* namespace */
-
-const WriteTarget *write_target(Oid table, Oid user, std::string_view head)
+WrittenCollection *find_collection(const RemoteTable &table)
 {
-	user = OidIsValid(user) ? user : GetUserId();
-	ListCell *cell;
-	foreach (cell, pending.targets) {
-		const auto *known = static_cast<const WriteTarget *>(lfirst(cell));
-		if (known->table == table && known->user == user && known->head == head &&
-			known->remote.endpoint.role == GetOuterUserId() &&
-			is_same_collection(known->remote, remote_table(table, user)))
+	for (const WriteTarget *target : pending.targets)
+		if (is_same_collection(target->remote, table))
+			return target->collection;
+	return nullptr;
+}
+
+/* Null unless it has rows that the command sees. */
+WrittenCollection *collection_before(const RemoteTable &table, CommandId command)
+{
+	WrittenCollection *found = find_collection(table);
+	return found && found->first_place >= 0 && found->first_command < command ? found : nullptr;
+}
+
+WrittenCollection *new_collection(uint32 number)
+{
+	HASHCTL points{};
+	points.keysize = sizeof(PointName);
+	points.entrysize = sizeof(WrittenPoint);
+	points.hcxt = TopTransactionContext;
+	auto *collection = static_cast<WrittenCollection *>(palloc(sizeof(WrittenCollection)));
+	*collection = {number,
+				   -1,
+				   0,
+				   hash_create("vecext_fdw written points", 64, &points, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT),
+				   {}};
+	collection->key_hashes.init(transaction_arena(), 0);
+	return collection;
+}
+
+std::string_view head_of_writes(const WriteForm &form)
+{
+	uint64 fields = 0;
+	for (rows::Reader in(form.columns); !in.rest().empty(); in.field())
+		fields++;
+	const Message head;
+	head.number(rows::kFirstVersion);
+	head.number(form.kind);
+	head.number(fields / 2);
+	head.append(form.columns);
+	return head.bytes();
+}
+
+/* `make_remote` runs in the transaction's memory. */
+template <class MakeRemote>
+const WriteTarget *find_or_add_target(Oid table, Oid user, const RemoteTable &remote, const WriteForm &form,
+									  const MakeRemote &make_remote)
+{
+	for (const WriteTarget *known : pending.targets)
+		if (known->table == table && known->user == user && known->form == form &&
+			known->remote.endpoint.role == remote.endpoint.role && is_same_collection(known->remote, remote))
 			return known;
-	}
-	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
-	if (!pending.store)
+	if (!pending.has_begun)
 		begin_pending();
+	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
+	const uint32 number = pending.targets.size();
+	WrittenCollection *collection = find_collection(remote);
+	collection = collection ? collection : new_collection(number);
+	const WriteForm kept = {form.kind, bytes_of(bytea_of(form.columns)), bytes_of(bytea_of(form.key_column))};
 	auto *target = static_cast<WriteTarget *>(palloc(sizeof(WriteTarget)));
-	*target = {table, user, remote_table(table, user), bytes_of(bytea_of(head))};
-	pending.targets = lappend(pending.targets, target);
+	*target = {table, user, make_remote(), kept, head_of_writes(kept), collection, number, collection->number};
+	pending.targets.push_back(target);
 	MemoryContextSwitchTo(before);
 	return target;
 }
 
-void add_pending_row(const WriteTarget *target, std::string_view row)
+const WriteTarget *target_of(const PointChange &change)
 {
-	WrittenRun *run = last_run();
-	if (!run || run->target != target || run->subtransaction != GetCurrentSubTransactionId() ||
-		run->first + run->rows != pending.stored) {
-		MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
-		run = static_cast<WrittenRun *>(palloc(sizeof(WrittenRun)));
-		*run = {target, GetCurrentSubTransactionId(), GetCurrentCommandId(true), pending.stored, 0};
-		pending.runs = lappend(pending.runs, run);
-		MemoryContextSwitchTo(before);
-	}
-	Datum value = bytea_of(row);
-	bool is_null = false;
-	if (!pending.is_damaged) {
-		pending.is_damaged = true;
-		tuplestore_putvalues(pending.store, pending.slot->tts_tupleDescriptor, &value, &is_null);
-		pending.is_damaged = false;
-	}
-	pending.stored++;
-	run->rows++;
+	return pending.targets[change.target];
 }
 
-void refuse_read_after_write(Oid table, Snapshot snapshot)
+/* What can fail comes first, so that a rollback finds the index whole. */
+void index_row(const PendingRow &row)
 {
-	if (!pending.runs)
-		return;
-	const RemoteTable read = remote_table(table, InvalidOid);
-	ListCell *target, *cell;
-	foreach (target, pending.targets) {
-		if (!is_same_collection(static_cast<const WriteTarget *>(lfirst(target))->remote, read))
-			continue;
-		foreach (cell, pending.runs)
-			if (const auto *run = static_cast<const WrittenRun *>(lfirst(cell));
-				run->target == lfirst(target) && run->first_command < snapshot->curcid)
-				ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-								errmsg("cannot read collection \"%s\" after this transaction has written to it",
-									   read.collection),
-								errhint("Rows are sent at COMMIT. Read first, or commit between the statements.")));
+	WrittenCollection &collection = *row.target->collection;
+	const PointName name(row.id, row.key);
+	if (ArenaVector<uint64> &hashes = collection.key_hashes; !std::ranges::binary_search(hashes, name.key_hash)) {
+		hashes.push_back(name.key_hash);
+		std::rotate(std::lower_bound(hashes.begin(), hashes.end() - 1, name.key_hash), hashes.end() - 1, hashes.end());
 	}
+	const auto number = static_cast<int32>(pending.changes.size());
+	if (pending.changes.size() == pending.changes.capacity())
+		pending.changes.reserve(2 * pending.changes.size() + 16);
+	bool is_known = false;
+	auto *point = static_cast<WrittenPoint *>(hash_search(collection.points, &name, HASH_ENTER, &is_known));
+	const int32 previous = is_known ? point->last : kNoChange;
+	const bool repeats = is_known && target_of(pending.changes[previous]) == row.target;
+	pending.changes.push_back({pending.indexed, point, row.target->number, row.command, previous,
+							   repeats ? pending.changes[previous].earlier : previous});
+	point->first = is_known ? point->first : number;
+	point->last = number;
+	pending.indexed = row.next;
+}
+
+void index_new_rows()
+{
+	if (pending.indexed == pending.log.size())
+		return;
+	MemoryContext memory = AllocSetContextCreate(CurrentMemoryContext, "vecext_fdw row", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext before = MemoryContextSwitchTo(memory);
+	while (pending.indexed < pending.log.size()) {
+		index_row(pending_row_at(pending.indexed));
+		MemoryContextReset(memory);
+	}
+	MemoryContextSwitchTo(before);
+	MemoryContextDelete(memory);
+}
+
+/* Null unless the command sees a write of it. */
+const WrittenPoint *find_point(const WrittenCollection &collection, const PointName &name, CommandId command)
+{
+	const auto *point = static_cast<const WrittenPoint *>(hash_search(collection.points, &name, HASH_FIND, nullptr));
+	return point && pending.changes[point->first].command < command ? point : nullptr;
+}
+
+bool has_all_columns(const PointState &state, const WriteForm &form)
+{
+	for (rows::Reader columns(form.columns); !columns.rest().empty(); columns.field())
+		if (!state.find(columns.field().value_or("")))
+			return false;
+	return true;
+}
+
+void add_assignments(const PendingRow &row, PointState *state)
+{
+	rows::Reader values(row.values);
+	for (rows::Reader columns(row.target->form.columns); !columns.rest().empty();)
+		if (const Assignment next = {columns.field().value_or(""), columns.field().value_or(""), values.field()};
+			!state->find(next.column))
+			state->assignments.push_back(next);
+}
+
+/* An update that follows a deletion can only come from the same statement, and has no effect. */
+PointState state_before(const WrittenPoint &point, CommandId command)
+{
+	int32 last = point.last;
+	while (pending.changes[last].command >= command)
+		last = pending.changes[last].previous;
+	PointState state{rows::Write::kUpdate, {}, {}};
+	state.assignments.init(pg::context_arena(CurrentMemoryContext), 0);
+	for (int32 at = last; at != kNoChange && state.kind == rows::Write::kUpdate; at = pending.changes[at].earlier) {
+		const WriteForm &form = target_of(pending.changes[at])->form;
+		state.kind = form.is_guarded() ? form.kind : rows::Write::kInsert;
+		if (at != last && has_all_columns(state, form))
+			continue;
+		const PendingRow row = pending_row_at(pending.changes[at].place);
+		state.key = row.key;
+		add_assignments(row, &state);
+	}
+	return state;
+}
+
+} /* namespace */
+
+const WriteTarget *write_target(Oid table, Oid user, const WriteForm &form)
+{
+	user = OidIsValid(user) ? user : GetUserId();
+	return find_or_add_target(table, user, remote_table(table, user), form, [&] { return remote_table(table, user); });
+}
+
+const WriteTarget *write_target_like(const WriteTarget &model, const WriteForm &form)
+{
+	return find_or_add_target(model.table, model.user, model.remote, form, [&] { return model.remote; });
+}
+
+std::span<const WriteTarget *const> all_write_targets()
+{
+	return pending.targets;
+}
+
+void add_pending_row(const WriteTarget *target, std::string_view row)
+{
+	WrittenCollection &collection = *target->collection;
+	const LoggedHead head = {static_cast<uint32>(row.size()), target->number, GetCurrentCommandId(true)};
+	const int64 place = pending.log.size();
+	if (collection.first_place < 0) {
+		renew_plans(target->table, PlanSource::kLocalTables);
+		renew_plans(get_relname_relid(target->remote.collection, get_namespace_oid(kRemoteSchema, true)),
+					PlanSource::kLocalTables);
+	}
+	if (pending.starts.empty() || pending.starts.back().subtransaction < GetCurrentSubTransactionId())
+		pending.starts.push_back({GetCurrentSubTransactionId(), place});
+	pending.log.append({reinterpret_cast<const char *>(&head), sizeof(head)}, row);
+	if (collection.first_place < 0) {
+		collection.first_place = place;
+		collection.first_command = head.command;
+	}
+}
+
+bool has_pending_writes(Oid table, CommandId command)
+{
+	return pending.log.size() > 0 && collection_before(remote_table(table, InvalidOid), command) != nullptr;
+}
+
+PendingRow pending_row_at(int64 place)
+{
+	CHECK_FOR_INTERRUPTS();
+	LoggedHead head{};
+	pending.log.read(place, reinterpret_cast<char *>(&head), sizeof(head));
+	place += sizeof(head);
+	char *bytes = static_cast<char *>(palloc(head.bytes));
+	pending.log.read(place, bytes, head.bytes);
+	rows::Reader in({bytes, head.bytes});
+	return {pending.targets[head.target],
+			head.command,
+			place + head.bytes,
+			{bytes, head.bytes},
+			id_of_bytes(in.field().value_or("")),
+			in.field(),
+			in.number(),
+			in.number(),
+			in.rest()};
+}
+
+int64 end_of_pending_rows()
+{
+	return pending.log.size();
+}
+
+const Assignment *PointState::find(std::string_view column) const
+{
+	const Assignment *found = std::ranges::find(assignments, column, &Assignment::column);
+	return found == assignments.end() ? nullptr : found;
+}
+
+WrittenPoints::WrittenPoints(const RemoteTable &table, CommandId command)
+	: collection_(collection_before(table, command)), command_(command)
+{
+	if (collection_)
+		index_new_rows();
+}
+
+std::optional<PointState> WrittenPoints::state_of(const PointName &point) const
+{
+	const WrittenPoint *written = collection_ ? find_point(*collection_, point, command_) : nullptr;
+	if (!written)
+		return std::nullopt;
+	return state_before(*written, command_);
+}
+
+std::span<PointName> WrittenPoints::names(std::optional<std::span<const IdBytes>> among) const
+{
+	ArenaVector<PointName> found;
+	found.init(pg::context_arena(CurrentMemoryContext), 0);
+	if (among && among->size() * collection_->key_hashes.size() < pending.changes.size()) {
+		for (const IdBytes &id : *among)
+			for (const uint64 key_hash : collection_->key_hashes)
+				if (const WrittenPoint *point = find_point(*collection_, PointName(id, key_hash), command_))
+					found.push_back(point->name);
+		return {found.begin(), found.end()};
+	}
+	for (const PointChange &change : pending.changes)
+		if (change.previous == kNoChange && change.command < command_ && target_of(change)->collection == collection_ &&
+			(!among || std::ranges::binary_search(*among, change.point->name.id)))
+			found.push_back(change.point->name);
+	std::ranges::sort(found, {}, &PointName::id);
+	return {found.begin(), found.end()};
+}
+
+std::span<PointHistory> point_histories()
+{
+	ArenaVector<PointHistory> all;
+	all.init(pg::context_arena(CurrentMemoryContext), 0);
+	if (pending.indexed > 0)
+		index_new_rows();
+	for (const PointChange &first : pending.changes)
+		if (first.previous == kNoChange) {
+			const PointChange &last = pending.changes[first.point->last];
+			all.push_back({first.point->name, first.place, last.place, target_of(first), target_of(last)});
+		}
+	return {all.begin(), all.end()};
+}
+
+PointState final_state_of(const PointHistory &point)
+{
+	return state_before(*find_point(*point.last_target->collection, point.name, InvalidCommandId), InvalidCommandId);
+}
+
+/* Later subtransactions have higher numbers. */
+void discard_pending_rows(SubTransactionId from)
+{
+	int64 end = pending.log.size();
+	for (; !pending.starts.empty() && pending.starts.back().subtransaction >= from; pending.starts.pop_back())
+		end = pending.starts.back().place;
+	for (; !pending.changes.empty() && pending.changes.back().place >= end; pending.changes.pop_back()) {
+		const PointChange &change = pending.changes.back();
+		change.point->last = change.previous;
+		if (change.previous == kNoChange)
+			hash_search(target_of(change)->collection->points, &change.point->name, HASH_REMOVE, nullptr);
+	}
+	for (const WriteTarget *target : pending.targets)
+		if (target->collection->first_place >= end)
+			target->collection->first_place = -1;
+	pending.indexed = std::min(pending.indexed, end);
+	pending.log.cut(end);
+}
+
+/* After an abort, the transaction's resource owner closes the file. */
+void end_pending_writes(bool is_abort)
+{
+	if (!is_abort)
+		pending.log.close();
+	pending = {};
 }
 
 } /* namespace vecext::foreign */

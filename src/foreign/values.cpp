@@ -4,6 +4,8 @@
 #include "foreign/values.h"
 
 extern "C" {
+#include "access/transam.h"
+#include "catalog/heap.h"
 #include "catalog/pg_type.h"
 #include "mb/pg_wchar.h"
 #include "parser/parse_type.h"
@@ -34,14 +36,28 @@ char *plain_type_name(Oid type, int32 modifier)
 	return psprintf("%s%s", name, DatumGetCString(OidFunctionCall1(printer, Int32GetDatum(modifier))));
 }
 
-std::string_view encode_elements(ArrayType *array)
+bool is_id_column(const FormData_pg_attribute *column)
+{
+	const Oid type = column->atttypid;
+	return strcmp(NameStr(column->attname), "id") == 0 &&
+		   (type == INT8OID || type == UUIDOID || strcmp(plain_type_name(type, -1), "point_id") == 0);
+}
+
+void put_value(const Message &out, Oid type, NullableDatum value, ValueForm form)
+{
+	if (form == ValueForm::kItself || value.isnull)
+		return out.field(encode_value(type, value.value, value.isnull));
+	const IdBytes id = id_of_value(type, value.value, form);
+	out.field(view_of_id(id));
+}
+
+std::string_view encode_elements(ArrayType *array, ValueForm form)
 {
 	const Message out;
 	ArrayIterator elements = array_create_iterator(array, 0, nullptr);
-	Datum value;
-	for (bool is_null; array_iterate(elements, &value, &is_null);) {
+	for (NullableDatum each{}; array_iterate(elements, &each.value, &each.isnull);) {
 		CHECK_FOR_INTERRUPTS();
-		out.field(encode_value(ARR_ELEMTYPE(array), value, is_null));
+		put_value(out, ARR_ELEMTYPE(array), each, form);
 	}
 	return out.bytes();
 }
@@ -78,26 +94,42 @@ std::string_view bytes_of(Datum varlena)
 
 const char *listed_type(Oid type)
 {
+	if (type == VARCHAROID)
+		return "text";
 	const Oid element = get_element_type(type);
 	const auto *builtin =
 		std::ranges::find(rows::kBuiltinTypes, OidIsValid(element) ? element : type, &rows::BuiltinType::oid);
 	const char *name = plain_type_name(type, -1);
 	const bool is_listed = builtin != std::end(rows::kBuiltinTypes) || rows::is_among(name, rows::kOwnTypes) ||
-						   strcmp(name, "point_id[]") == 0;
+						   strcmp(name, "point_id[]") == 0 || name == rows::kTextQueryType;
 	return is_listed ? name : nullptr;
+}
+
+/* Only a view can have a column with the name of a system column. */
+std::string_view column_name(Form_pg_attribute column)
+{
+	const char *name = NameStr(column->attname);
+	return to_utf8(SystemAttributeByName(name) ? psprintf("vector %s", name) : name);
+}
+
+const char *column_type(Form_pg_attribute column)
+{
+	if (is_id_column(column))
+		return "point_id";
+	return column->atttypid == INT8OID ? "bigint" : plain_type_name(column->atttypid, column->atttypmod);
 }
 
 void put_column(const Message &out, Form_pg_attribute column)
 {
-	out.field(to_utf8(NameStr(column->attname)));
-	out.field(column->atttypid == INT8OID ? "bigint" : plain_type_name(column->atttypid, column->atttypmod));
+	out.field(column_name(column));
+	out.field(column_type(column));
 }
 
 rows::Field encode_value(Oid type, Datum value, bool is_null)
 {
 	if (is_null)
 		return std::nullopt;
-	if (type == TEXTOID)
+	if (type == TEXTOID || type == VARCHAROID)
 		return to_utf8(bytes_of(value));
 	if (type == JSONBOID) {
 		const Message out;
@@ -108,19 +140,32 @@ rows::Field encode_value(Oid type, Datum value, bool is_null)
 	}
 	Oid function;
 	bool is_varlena;
+	if (type == JSONPATHOID || (type >= FirstNormalObjectId && plain_type_name(type, -1) == rows::kTextQueryType)) {
+		getTypeOutputInfo(type, &function, &is_varlena);
+		return to_utf8(psprintf("%s%s", type == JSONPATHOID ? "\1" : "",
+								OidOutputFunctionCall(function, value))); /* its version */
+	}
 	getTypeBinaryOutputInfo(type, &function, &is_varlena);
 	return bytes_of(PointerGetDatum(OidSendFunctionCall(function, value)));
 }
 
-void put_listed_value(const Message &out, Oid type, Datum value, bool is_null)
+void put_listed_value(const Message &out, Oid type, NullableDatum value, ValueForm form)
 {
-	out.field(plain_type_name(type, -1));
-	out.field(!is_null && type_is_array(type) ? encode_elements(DatumGetArrayTypeP(value))
-											  : encode_value(type, value, is_null));
+	const bool is_array = type_is_array(type);
+	out.field(form == ValueForm::kItself ? listed_type(type) : is_array ? "point_id[]" : "point_id");
+	if (is_array && !value.isnull)
+		out.field(encode_elements(DatumGetArrayTypeP(value.value), form));
+	else
+		put_value(out, type, value, form);
 }
 
-ValueDecoder::ValueDecoder(Form_pg_attribute column)
-	: attribute(column->attnum), type(column->atttypid), modifier(column->atttypmod)
+ValueDecoder::ValueDecoder(Form_pg_attribute column) : ValueDecoder(column->atttypid, is_id_column(column))
+{
+	attribute = column->attnum;
+	modifier = column->atttypmod;
+}
+
+ValueDecoder::ValueDecoder(Oid value_type, bool holds_id) : type(value_type), is_id(holds_id)
 {
 	Oid function;
 	getTypeBinaryInputInfo(type, &function, &parameter);
@@ -130,6 +175,10 @@ ValueDecoder::ValueDecoder(Form_pg_attribute column)
 /* Functions that receive a value may write behind it, so it is copied. */
 Datum ValueDecoder::decode(std::string_view bytes)
 {
+	if (is_id)
+		return value_of_id(bytes, type);
+	if (type == TEXTOID || type == VARCHAROID)
+		return CStringGetTextDatum(from_utf8(bytes));
 	if (type == JSONBOID && bytes.starts_with(rows::kJsonbVersion))
 		return parse_json(bytes.substr(1));
 	const int size = static_cast<int>(bytes.size());
@@ -144,7 +193,7 @@ SpecialColumns::SpecialColumns(TupleDesc table)
 	for (int i = 0; i < table->natts; i++) {
 		const FormData_pg_attribute *column = TupleDescAttr(table, i);
 		const std::string_view name = NameStr(column->attname);
-		if (name == "id" && strcmp(plain_type_name(column->atttypid, -1), "point_id") == 0)
+		if (is_id_column(column))
 			id = column->attnum;
 		else if (name == "version" && column->atttypid == INT8OID)
 			version = column->attnum;

@@ -5,9 +5,7 @@
  */
 #pragma once
 
-#include "vecext/row_format.h"
-
-#include "pg/compat.h"
+#include "foreign/ids.h"
 
 namespace vecext::foreign {
 
@@ -31,21 +29,26 @@ std::string_view bytes_of(Datum varlena);
 /* The name of a type whose values a tree may have, or null. */
 const char *listed_type(Oid type);
 
+/* The name and the type by which a server knows it. */
+std::string_view column_name(Form_pg_attribute column);
+const char *column_type(Form_pg_attribute column);
 void put_column(const Message &out, Form_pg_attribute column);
 
 /* PostgreSQL's own binary form of a text would have the client's encoding. */
 rows::Field encode_value(Oid type, Datum value, bool is_null);
 
 /* A value of a listed type, with its name. */
-void put_listed_value(const Message &out, Oid type, Datum value, bool is_null);
+void put_listed_value(const Message &out, Oid type, NullableDatum value, ValueForm form);
 
 struct ValueDecoder {
 	explicit ValueDecoder(Form_pg_attribute column);
+	ValueDecoder(Oid value_type, bool holds_id);
 	Datum decode(std::string_view bytes);
 
-	AttrNumber attribute;
+	AttrNumber attribute = 0;
 	Oid type, parameter = InvalidOid;
-	int32 modifier;
+	int32 modifier = -1;
+	bool is_id;
 	FmgrInfo receive{};
 };
 

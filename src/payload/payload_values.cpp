@@ -4,11 +4,13 @@
  * Paths are parsed once per row; they are short. All memory is the function call's.
  */
 #include <algorithm>
+#include <charconv>
 
 #include "pg/compat.h"
 
 extern "C" {
 #include "catalog/pg_type.h"
+#include "common/shortest_dec.h"
 #include "utils/array.h"
 #include "utils/builtins.h"
 }
@@ -76,6 +78,39 @@ template <class T> Datum array_of(const ArenaVector<T> &values)
 										   FLOAT8PASSBYVAL, TYPALIGN_DOUBLE));
 }
 
+/* The text of an integer has no point. A float equals the shortest text of its double, so both sort alike. */
+bool is_plain_number(FieldType type, Numeric number)
+{
+	if (type == FieldType::kInteger) {
+		const std::string_view text = DatumGetCString(DirectFunctionCall1(numeric_out, NumericGetDatum(number)));
+		int64_t integer = 0;
+		const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), integer);
+		return error == std::errc() && end == text.data() + text.size();
+	}
+	if (type != FieldType::kFloat)
+		return false;
+	const Datum rounded = DirectFunctionCall1(numeric_float8_no_overflow, NumericGetDatum(number));
+	char shortest[DOUBLE_SHORTEST_DECIMAL_LEN];
+	double_to_shortest_decimal_buf(DatumGetFloat8(rounded), shortest);
+	const Datum back =
+		DirectFunctionCall3(numeric_in, CStringGetDatum(shortest), ObjectIdGetDatum(InvalidOid), Int32GetDatum(-1));
+	return DatumGetBool(DirectFunctionCall2(numeric_eq, back, NumericGetDatum(number)));
+}
+
+/* A datetime begins with YYYY-MM-DD, which every DateStyle reads alike, and which sorts as a text. */
+bool is_plain_string(FieldType type, std::string_view text)
+{
+	constexpr std::string_view kDate = "0000-00-00";
+	const auto fits = [](char letter, char wanted) {
+		return wanted == '-' ? letter == '-' : letter >= '0' && letter <= '9';
+	};
+	FieldValue value;
+	if (type == FieldType::kDatetime)
+		return std::ranges::equal(text.substr(0, kDate.size()), kDate, fits) &&
+			   filter::read_datetime(text, &value.integer);
+	return type == FieldType::kUuid ? filter::read_uuid(text, value.uuid.data()) : type == FieldType::kKeyword;
+}
+
 } /* namespace */
 
 /* Only those written as integers, like a match on a field without a type. */
@@ -114,6 +149,21 @@ VECEXT_FUNCTION(vecext_payload_distinct_floats)
 VECEXT_FUNCTION(vecext_payload_distinct_datetimes)
 {
 	return array_of(distinct(indexed_values(field_of(fcinfo), FieldType::kDatetime, &FieldValue::integer)));
+}
+
+/* payload_is_plain(value, type) */
+VECEXT_FUNCTION(vecext_payload_is_plain)
+{
+	const FieldType type = payload::read_field_type(PG_GETARG_TEXT_PP(1));
+	Jsonb *value = PG_GETARG_JSONB_P(0);
+	JsonbValue scalar;
+	if (!JsonbExtractScalar(&value->root, &scalar))
+		PG_RETURN_BOOL(false);
+	if (scalar.type == jbvNumeric)
+		PG_RETURN_BOOL(is_plain_number(type, scalar.val.numeric));
+	if (scalar.type == jbvString)
+		PG_RETURN_BOOL(is_plain_string(type, {scalar.val.string.val, static_cast<size_t>(scalar.val.string.len)}));
+	PG_RETURN_BOOL(scalar.type == jbvNull || type == FieldType::kBool);
 }
 
 /* payload_has_value(payload, path, type) */

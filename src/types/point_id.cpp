@@ -368,6 +368,25 @@ VECEXT_FUNCTION(vecext_point_id_key_int8)
 	return id_datum(key_of_number(PG_GETARG_INT64(0)));
 }
 
+/* point_id_bound(number, is_after): the first id that is not less than the number, or that is greater. */
+VECEXT_FUNCTION(vecext_point_id_bound)
+{
+	const int64 number = PG_GETARG_INT64(0);
+	PointId *id = new_id(kNumber);
+	set_number(id, number < 0 ? 0 : static_cast<uint64>(number) + (PG_GETARG_BOOL(1) ? 1 : 0));
+	PG_RETURN_POINTER(id);
+}
+
+VECEXT_FUNCTION(vecext_point_id_min)
+{
+	return PG_GETARG_DATUM(compare(fcinfo) <= 0 ? 0 : 1);
+}
+
+VECEXT_FUNCTION(vecext_point_id_max)
+{
+	return PG_GETARG_DATUM(compare(fcinfo) >= 0 ? 0 : 1);
+}
+
 VECEXT_FUNCTION(vecext_int2_to_point_id)
 {
 	return id_of_number(PG_GETARG_INT16(0));

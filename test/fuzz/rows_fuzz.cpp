@@ -1,6 +1,6 @@
 /*
  * rows_fuzz.cpp: any read or write of rows is served or refused with an Error. Outside its quoted constants, the SQL of
- * a read has only known words.
+ * a condition has only known words.
  *
  * Each input is tried as a whole message, and as the choices that make a well-formed one.
  */
@@ -13,6 +13,7 @@
 #include "model/error.h"
 #include "shard/sql/row_columns.h"
 #include "shard/sql/row_sql.h"
+#include "shard/sql/tree_sql.h"
 #include "shard/sql/vector_sql.h"
 
 using namespace vecext;
@@ -33,6 +34,10 @@ shard::ShardSchema every_kind()
 	schema.vectors[2].params.multivector.emplace();
 	schema.vectors[3].params.size = 16001;
 	schema.vectors[4].sparse.emplace();
+	using enum model::PayloadFieldType;
+	for (const auto &[path, type] :
+		 {std::pair("k", kKeyword), {"i", kInteger}, {"f", kFloat}, {"d", kDatetime}, {"b", kBool}, {"u", kUuid}})
+		schema.payload_indexes[path].schema.type = type;
 	return schema;
 }
 
@@ -41,17 +46,18 @@ const std::vector<shard::TableColumn> kColumns = shard::table_columns(kSchema, t
 
 bool is_known_word(std::string_view word)
 {
-	constexpr std::string_view kWords[] = {"SELECT", "CASE",    "WHEN",    "THEN",    "END",      "count", "t",
-										   "id",     "version", "payload", "v",       "NULL",     "IS",    "AND",
-										   "OR",     "NOT",     "ANY",     "ALL",     "coalesce", "true",  "false",
-										   "bool",   "int",     "float",   "numeric", "text",     "jsonb", ""};
-	return rows::is_among(word, kWords) || rows::is_among(word, rows::kFunctions) ||
-		   rows::is_among(word, rows::kOwnTypes);
+	constexpr std::string_view kWords[] = {
+		"SELECT", "CASE",     "WHEN",    "THEN", "ELSE", "END", "t",   "id",  "version",    "payload", "v",    "NULL",
+		"IS",     "DISTINCT", "FROM",    "AND",  "OR",   "NOT", "ANY", "ALL", "IN",         "unnest",  "true", "false",
+		"int",    "float",    "COLLATE", "C",    "utf",  "a",   "b",   "AS",  "pg_catalog", ""};
+	return rows::is_among(word, kWords) || rows::is_function(word) || rows::is_among(word, rows::kOwnTypes) ||
+		   word == rows::kTextQueryType || std::ranges::count(rows::kBuiltinTypes, word, &rows::BuiltinType::name) > 0;
 }
 
-void require_known_words(const std::string &sql)
+/* Without its quoted constants. */
+std::string bare_statement(const std::string &sql)
 {
-	std::string bare, word;
+	std::string bare;
 	bool is_quoted = false;
 	for (const char letter : sql + ' ') {
 		require(letter != '\0', "the statement is not cut short");
@@ -59,9 +65,16 @@ void require_known_words(const std::string &sql)
 		if (!is_quoted)
 			bare += letter;
 	}
-	require(!is_quoted && bare.find_first_of(";\"\\") == bare.npos && bare.find("--") == bare.npos &&
-				bare.find("/*") == bare.npos,
-			"it is one statement without comments");
+	require(!is_quoted && bare.find_first_of(";\\") == bare.npos && bare.find("--") == bare.npos,
+			"it is one statement");
+	return bare;
+}
+
+void require_known_words(const std::string &sql)
+{
+	std::string word;
+	const std::string bare = bare_statement(sql);
+	require(bare.find("/*") == bare.npos, "it has no comment");
 	for (const char letter : bare)
 		if (isalpha(static_cast<unsigned char>(letter)) || letter == '_')
 			word += letter;
@@ -101,7 +114,15 @@ struct Maker {
 					   {kOperator, "<=>", 2},
 					   {kAny, "=", 2},
 					   {kFunction, "payload_test", 4},
-					   {kCast, "int4", 1}};
+					   {kCast, "int4", 1},
+					   {kOperator, "->>", 2},
+					   {kOperator, "<", 2},
+					   {kOperator, "=", 2},
+					   {kOperator, "@>", 2},
+					   {kCast, "date", 1},
+					   {kCase, "", 3},
+					   {kCollate, "C", 1},
+					   {kFunction, "coalesce", 2}};
 		const auto shape = trees.size() < 500 ? choices.PickValueInArray(kShapes) : kShapes[0];
 		rows::put_number(trees, static_cast<uint64_t>(shape.kind));
 		if (shape.kind == kColumn)
@@ -109,27 +130,48 @@ struct Maker {
 		if (shape.kind == kValue) {
 			value_count++;
 			rows::put_field(values,
-							choices.PickValueInArray({"text", "jsonb", "float8", "text[]", "point_id", "point_id[]"}));
+							choices.PickValueInArray({"text", "jsonb", "float8", "text[]", "point_id", "point_id[]",
+													  "numeric", "int4", "date", "timestamptz", "uuid"}));
 			return rows::put_field(values, bytes());
 		}
 		rows::put_field(trees, choices.ConsumeIntegral<uint8_t>() == 1 ? bytes() : shape.name);
 		rows::put_number(trees, shape.arguments);
+		if (shape.name == std::string_view("->>") && choices.ConsumeBool())
+			return indexed_field();
 		for (int i = 0; i < shape.arguments; i++)
 			tree();
 	}
 
-	/* A scan with one condition. All other numbers are 0. */
+	void indexed_field()
+	{
+		rows::put_number(trees, static_cast<uint64_t>(rows::Node::kColumn));
+		for (const char *field : {"payload", "jsonb"})
+			rows::put_field(trees, field);
+		rows::put_number(trees, static_cast<uint64_t>(rows::Node::kValue));
+		value_count++;
+		for (const char *field : {"text", choices.PickValueInArray({"k", "i", "f", "d", "b", "u"})})
+			rows::put_field(values, field);
+	}
+
+	/* A read with one condition, one order, one key and count(*). All other numbers are 0. */
 	std::string read()
 	{
-		tree();
-		std::string head = "\1";
+		using namespace std::string_literals;
+		const auto kind =
+			choices.PickValueInArray({rows::Read::kScan, rows::Read::kCount, rows::Read::kFirst, rows::Read::kGroups});
+		for (const size_t zeros : {6, 3, 0}) {
+			trees += '\1';
+			tree();
+			trees.append(zeros, '\0');
+		}
+		std::string head = "\2";
 		rows::put_number(head, value_count);
-		return head + values + std::string(11, '\0') + '\1' + trees + std::string(2, '\0');
+		return head + values + std::string(8, '\0') + static_cast<char>(kind) + "\0\0"s + trees + "\1\6count\0"s;
 	}
 
 	std::string write()
 	{
-		std::string out = {1, choices.ConsumeIntegralInRange<char>(0, 2), 1};
+		std::string out = {1, choices.ConsumeIntegralInRange<char>(0, 3), 1};
 		column(out);
 		rows::put_field(out, std::string(rows::kIdBytes, '\0'));
 		rows::put_field(out, choices.ConsumeBool() ? rows::Field(bytes()) : std::nullopt);
@@ -141,10 +183,16 @@ struct Maker {
 
 bool serves_read(const std::string &message)
 try {
+	const std::string table = "points";
+	const shard::OwnTarget target({kSchema, table, 1, 0, 100'000, {.reads_indexes = true, .has_lists = true}});
+	const shard::RowRead read{std::make_shared<model::RowQuery>(message), nullptr, "1", {}, 10};
 	postgres::Parameters parameters({});
-	const shard::RowSql sql = shard::row_sql(kSchema, {std::make_shared<model::RowQuery>(message), nullptr, "1", {}},
-											 shard::Recheck::kDeferred, &parameters);
-	require_known_words(sql.select + sql.conditions);
+	for (const model::RowTree &condition : read.query->conditions)
+		require_known_words(shard::TreeSql(target, read, &parameters).of(condition));
+	shard::RowIndexes indexes(target, *read.query);
+	indexes.take_probe(std::string(kSchema.payload_indexes.size(), 'y'));
+	for (const unsigned attempt : {0, 1})
+		bare_statement(shard::row_statement(target, read, indexes, attempt).statement.sql);
 	return true;
 } catch (const model::Error &error) {
 	require(error.kind() != model::ErrorKind::kInternal, "a refusal blames the request");

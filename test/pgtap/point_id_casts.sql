@@ -48,4 +48,18 @@ SELECT is(ARRAY[count(point_number(id)), count(point_uuid(id))], '{5000,1}', 'th
 SELECT throws_ok($$SELECT md5('1')::uuid = 1::bigint$$, '42883');
 SELECT throws_ok('SELECT point_id_key(-1::bigint)', '42883');
 
+SELECT is(ARRAY[count(*) FILTER (WHERE id < 3), count(*) FILTER (WHERE id <= 3), count(*) FILTER (WHERE id > 4998),
+	count(*) FILTER (WHERE id >= 4998), count(*) FILTER (WHERE 3 > id), count(*) FILTER (WHERE 3 >= id),
+	count(*) FILTER (WHERE 4998 < id), count(*) FILTER (WHERE 4998 <= id)], '{3,4,3,4,3,4,3,4}', 'ranges take integers') FROM cast_points;
+SELECT is(ARRAY[count(*) FILTER (WHERE id <= -1), count(*) FILTER (WHERE id > -1), count(*) FILTER (WHERE id > 9223372036854775807)],
+	'{0,5002,2}', 'also those that are no ids') FROM cast_points;
+SELECT is(point_id_bound(7, true), '8', 'a bound is an id');
+SELECT is(ARRAY[min(id), max(id)], ARRAY['0', md5('1')]::point_id[], 'numbers come before uuids') FROM cast_points;
+SELECT is(ARRAY[min(id), max(id)], '{7,4997}', 'also without an index') FROM cast_points WHERE point_number(id) % 10 = 7 GROUP BY id < 0;
+CREATE FUNCTION range_plan() RETURNS SETOF text LANGUAGE plpgsql AS $$
+BEGIN
+	RETURN QUERY EXPLAIN SELECT max(id) FROM cast_points WHERE id < 7;
+END $$;
+SELECT matches(string_agg(line, ' '), 'Index Only Scan Backward.*Index Cond.*id < ''7''', 'the index serves both') FROM range_plan() line;
+
 SELECT * FROM finish();

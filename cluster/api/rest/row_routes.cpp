@@ -14,7 +14,8 @@ namespace {
 
 Answer describe_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 {
-	const model::RowsDescription description = dispatcher.describe_rows(collection_of(call));
+	const model::RowsDescription description =
+		dispatcher.describe_rows(collection_of(call), query_flag(call, "points", true));
 	JsonWriter out;
 	out.begin_object();
 	out.name("columns");
@@ -22,6 +23,7 @@ Answer describe_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 		list.begin_object();
 		list.text("name", column.name).text("type", column.type).end_object();
 	});
+	out.raw("version", std::to_string(description.version));
 	out.raw("points", description.points ? std::to_string(*description.points) : "null").end_object();
 	return result(out);
 }

@@ -116,7 +116,7 @@ std::string alter_table_sql(const StoredCollection &before, const StoredCollecti
 			continue;
 		for (const auto &part : field_indexes(path, index))
 			drop_index(part.first);
-		for (const char *ending : {shard::kNullIndex, shard::kEmptyIndex})
+		for (const char *ending : {shard::kNullIndex, shard::kEmptyIndex, shard::kIrregularIndex})
 			drop_index(index.suffix + ending);
 	}
 	for (const StoredVector &vector : before.vectors)

@@ -114,7 +114,7 @@ public:
 
 	const std::vector<ShardRow> &rows() const { return rows_; }
 
-	/* Adds the shards' rows. Returns the lowest id at which the limit has ended one of them. */
+	/* Adds the shards' rows. Returns the first id at which the limit has ended one of them. */
 	std::optional<PointId> ask(std::span<const ReadPart> parts, uint64_t limit, const std::optional<PointId> &from = {})
 	{
 		std::list<shard::ReadRequest> requests;
@@ -129,7 +129,7 @@ public:
 		auto part = parts.begin();
 		for (shard::ReadAnswer &answer : calls.results()) {
 			auto &found = std::get<shard::Rows>(answer);
-			if (limit > 0 && found.rows.size() == limit && (!end || found.rows.back().id < *end))
+			if (limit > 0 && found.rows.size() == limit && (!end || precedes(found.rows.back().id, *end)))
 				end = found.rows.back().id;
 			add(*part++, std::move(found));
 		}
@@ -143,6 +143,20 @@ public:
 			return query_->direction.precedes(a.distance, b.distance);
 		});
 		rows_.resize(std::min<size_t>(rows_.size(), query_->limit));
+	}
+
+	/* The caller merges them, since it has the operators of their types. */
+	void gather(std::span<const ReadPart> parts)
+	{
+		constexpr uint64_t kMostFirstRows = 65'536, kMostGroupBytes = 64 << 20;
+		const bool has_groups = query_->kind == rows::Read::kGroups;
+		const bool is_too_many = !has_groups && query_->limit * parts.size() > kMostFirstRows;
+		if (!is_too_many && !parts.empty())
+			ask(parts, has_groups ? std::bit_floor(kMostGroupBytes / parts.size()) : query_->limit);
+		if (is_too_many || count_ > 0) {
+			rows_.clear();
+			next_.emplace();
+		}
 	}
 
 	/* The ring spreads ids evenly, so each shard gives its share of the page and few rows are read twice. */
@@ -164,15 +178,17 @@ public:
 			const uint64_t share = std::bit_ceil(std::max(query_->limit / (last - first), kLeastShare));
 			auto end = ask({first, last}, share + 1, group->key == start.key ? start.from : std::nullopt);
 			const auto id_of = [](const ShardRow &found) { return found.row.id; };
-			std::ranges::sort(rows_.begin() + earlier, rows_.end(), {}, id_of);
+			const auto in_order = [this](const PointId &a, const PointId &b) { return precedes(a, b); };
+			std::ranges::sort(rows_.begin() + earlier, rows_.end(), in_order, id_of);
 			const auto excess = std::find_if(rows_.begin() + earlier, rows_.end(), [&bytes](const ShardRow &found) {
 				return std::exchange(bytes, bytes + found.row.fields.size()) > kMostBytes;
 			});
-			if (excess != rows_.end() && (!end || excess->row.id < *end))
+			if (excess != rows_.end() && (!end || precedes(excess->row.id, *end)))
 				end = excess->row.id;
 			if (!end)
 				continue;
-			rows_.erase(std::ranges::lower_bound(rows_.begin() + earlier, rows_.end(), *end, {}, id_of), rows_.end());
+			rows_.erase(std::ranges::lower_bound(rows_.begin() + earlier, rows_.end(), *end, in_order, id_of),
+						rows_.end());
 			next_ = {group->key, end};
 		}
 	}
@@ -197,6 +213,11 @@ public:
 	}
 
 private:
+	bool precedes(const PointId &a, const PointId &b) const
+	{
+		return query_->kind == rows::Read::kScanDown ? b < a : a < b;
+	}
+
 	const shard::ReplicaSet &replicas_of(const ReadPart &part) const
 	{
 		if (part.is_paused && options_.consistency.kind == model::ReadConsistency::kAll)
@@ -263,8 +284,10 @@ std::string read_rows(const State &state, const model::SharedRowQuery &query, co
 {
 	const std::vector<ReadPart> parts = parts_for(state, *query);
 	RowReader reader(state, query, options);
-	if (query->kind == rows::Read::kScan)
+	if (rows::is_scan(query->kind))
 		reader.scan(parts);
+	else if (query->kind == rows::Read::kFirst || query->kind == rows::Read::kGroups)
+		reader.gather(parts);
 	else if (query->kind == rows::Read::kNearest)
 		reader.search(parts);
 	else

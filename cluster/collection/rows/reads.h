@@ -1,7 +1,7 @@
 /*
  * reads.h: spreads a read from SQL over the shards, and merges their rows.
  *
- * A scan takes the shard keys one after the other, and each by ascending id. Its cursor names only a key and an id,
+ * A scan takes the shard keys one after the other, and each in the order of ids. Its cursor names only a key and an id,
  * so it stays valid through moves and resharding, and on any peer.
  */
 #pragma once

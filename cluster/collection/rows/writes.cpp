@@ -100,14 +100,16 @@ model::UpdateOperation row_operation(rows::Write kind, const WrittenColumns &col
 									 std::span<const WrittenRow *> rows)
 {
 	const auto key = written_key(rows.front()->key);
-	const auto guard = kind == rows::Write::kInsert ? nullptr : guard_for(columns, rows);
+	const bool is_guarded = kind == rows::Write::kUpdate || kind == rows::Write::kDelete;
+	const auto guard = is_guarded ? guard_for(columns, rows) : nullptr;
 	if (kind == rows::Write::kDelete) {
 		model::DeletePoints deletion{{{}, std::nullopt, true}, key, guard};
 		for (const auto &point : guard->read)
 			deletion.selection.ids.push_back(point.first);
 		return deletion;
 	}
-	model::UpsertPoints upsert{{}, std::nullopt, model::UpdateMode::kUpsert, key, guard};
+	const auto mode = kind == rows::Write::kInsertNew ? model::UpdateMode::kInsertOnly : model::UpdateMode::kUpsert;
+	model::UpsertPoints upsert{{}, std::nullopt, mode, key, guard};
 	for (const WrittenRow *row : rows)
 		upsert.points.push_back(written_point(columns, *row));
 	return upsert;

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "postgres/sql_text.h"
 #include "shard/sql/read_statements.h"
 
 namespace vecext::shard {
@@ -109,6 +110,43 @@ postgres::Statement facet_statement(const OwnTarget &target, const FacetCount &f
 postgres::Statement facet_statement(const AttachedTarget &target, const FacetCount &facet)
 {
 	return facet_by_aggregate(target, facet);
+}
+
+std::string from_counted_values(const OwnTarget &target, const IndexedField &field, const model::Filter &filter,
+								Parameters *parameters)
+{
+	constexpr int kMostValues = 100'000;
+	constexpr char kRows[] =
+		" FROM (WITH found AS MATERIALIZED (SELECT payload_count_values('{table}', {filter}, {most}, {field}, points) "
+		"AS hits,"
+		" {total} AS total{counters}),"
+		" hit AS MATERIALIZED (SELECT value, count FROM found, jsonb_to_recordset(hits) AS x (value jsonb, count "
+		"bigint)),"
+		" rest AS MATERIALIZED (SELECT CASE WHEN jsonb_array_length(hits) < {most}"
+		" THEN total - (SELECT coalesce(sum(count), 0)::bigint FROM hit) END AS count FROM found),"
+		" nulls AS MATERIALIZED (SELECT count AS rest,"
+		" CASE WHEN count > 0 THEN payload_count('{table}', {null_filter}) ELSE 0 END AS count FROM rest)"
+		" SELECT {payload} AS payload, weight FROM (TABLE hit UNION ALL SELECT 'null', count FROM nulls) AS v (value, "
+		"weight)"
+		" WHERE weight > 0 UNION ALL SELECT '{{}}', rest - count FROM nulls WHERE rest IS DISTINCT FROM count) AS t";
+	using fmt::arg;
+	const auto json_of = [&](const model::Filter &some) {
+		return parameters->add_jsonb(payload_query(some, target.schema).value().json);
+	};
+	model::Filter nulls = filter;
+	nulls.must.emplace_back(model::IsNullCondition{field.path});
+	std::string payload = "value";
+	for (std::string_view rest = field.path; !rest.empty();) {
+		const size_t dot = rest.rfind('.');
+		payload = fmt::format("jsonb_build_object({}, {})", postgres::quote_literal(rest.substr(dot + 1)), payload);
+		rest = rest.substr(0, dot == std::string_view::npos ? 0 : dot);
+	}
+	const std::string all = json_of(filter), null_filter = json_of(nulls);
+	return fmt::format(
+		fmt::runtime(kRows), arg("table", target.table), arg("filter", all), arg("most", kMostValues),
+		arg("field", field_sql(field.path, field.type)), arg("counters", from_own_counters(target)),
+		arg("total", filter.must.empty() ? "points" : fmt::format("payload_count('{}', {})", target.table, all)),
+		arg("null_filter", null_filter), arg("payload", payload));
 }
 
 postgres::Statement more_than_statement(const ReadTarget &target, const model::Filter &filter, uint64_t count)

@@ -46,7 +46,7 @@ struct FilterDifference {
 FilterDifference as_difference(const model::Filter &filter);
 
 /* Endings of the names of partial indexes, after the name of a vector's or a field's own index. */
-inline constexpr char kNullIndex[] = "_null", kEmptyIndex[] = "_empty";
+inline constexpr char kNullIndex[] = "_null", kEmptyIndex[] = "_empty", kIrregularIndex[] = "_irregular";
 
 /* The definitions of the partial indexes that would serve has_vector, and is_null and is_empty on indexed fields,
  * by their suffixes. */

@@ -144,14 +144,4 @@ PointStatement search_statement(const AttachedTarget &target, const TextSearch &
 	return ranking_statement(target, search, OuterQuery::kAlways);
 }
 
-postgres::Statement row_statement(const ReadTarget &target, const RowRead &read, Recheck recheck)
-{
-	Parameters parameters(target.extension.types);
-	const RowSql parts = row_sql(target.schema, read, recheck, &parameters);
-	std::string sql = parts.select + from_matches(target, read.filter.get(), &parameters) + parts.conditions;
-	if (read.query->kind != rows::Read::kCount)
-		sql += parts.order + limit_sql(read.limit);
-	return {std::move(parameters), std::move(sql)};
-}
-
 } /* namespace vecext::shard */

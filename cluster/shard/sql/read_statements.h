@@ -5,7 +5,6 @@
 
 #include "shard/sql/point_columns.h"
 #include "shard/sql/read_target.h"
-#include "shard/sql/row_sql.h"
 
 namespace vecext::shard {
 
@@ -29,8 +28,6 @@ PointStatement search_statement(const OwnTarget &target, const TextSearch &searc
 PointStatement search_statement(const AttachedTarget &target, const VectorSearch &search);
 PointStatement search_statement(const AttachedTarget &target, const TextSearch &search);
 
-postgres::Statement row_statement(const ReadTarget &target, const RowRead &read, Recheck recheck);
-
 /* ---- page_statements.cpp ---- */
 
 /* A row has the id and the columns. An OrderedPage adds the value. */
@@ -52,6 +49,12 @@ postgres::Statement count_statement(const AttachedTarget &target, const PointCou
 /* One row with the hits as JSON. A second column, if there is one, has hits to subtract. */
 postgres::Statement facet_statement(const OwnTarget &target, const FacetCount &facet, const FilterDifference &filter);
 postgres::Statement facet_statement(const AttachedTarget &target, const FacetCount &facet);
+
+/* A FROM clause in place of the points that pass the filter, read from the index of a plain field (row_indexes.h).
+ * Each row of t has a payload with that field alone, and the `weight` of points that have the same. One weight is NULL
+ * if the field has too many values. The filter must be one that direct_query() takes whole. */
+std::string from_counted_values(const OwnTarget &target, const IndexedField &field, const model::Filter &filter,
+								postgres::Parameters *parameters);
 
 /* Returns a row if more than `count` points pass the filter. */
 postgres::Statement more_than_statement(const ReadTarget &target, const model::Filter &filter, uint64_t count);

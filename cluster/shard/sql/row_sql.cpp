@@ -6,192 +6,341 @@
 #include <fmt/format.h>
 
 #include "model/error.h"
-#include "model/rows.h"
-#include "postgres/sql_text.h"
-#include "shard/sql/filter_sql.h"
-#include "shard/sql/implied_filter.h"
-#include "shard/sql/row_columns.h"
+#include "model/json_writer.h"
+#include "shard/sql/read_statements.h"
+#include "shard/sql/text_sql.h"
+#include "shard/sql/tree_sql.h"
 
 namespace vecext::shard {
 
 using model::RowTree;
-using model::RowValue;
-using rows::Node;
+using rows::Read;
 
 namespace {
 
-bool is_payload_filter(const RowTree &tree)
+/* Groups and counts of texts have no id, but a row without one has another meaning. */
+constexpr char kAnyId[] = "'0'::point_id";
+
+std::string sort_sql(const std::string &key, rows::Direction direction)
 {
-	return tree.kind != Node::kColumn && (tree.name == "~@" || tree.name.starts_with("payload_"));
+	return fmt::format("{} {} NULLS {}", key, direction.descending ? "DESC" : "ASC",
+					   direction.nulls_first ? "FIRST" : "LAST");
 }
 
-bool is_distance(const RowTree &tree)
-{
-	return tree.kind == Node::kOperator && rows::is_among(tree.name, rows::kDistances);
-}
-
-bool may_use_index(const RowTree &condition)
-{
-	return !condition.contains(is_distance) &&
-		   condition.contains([](const RowTree &part) { return is_payload_filter(part) || part.is_column("id"); });
-}
-
-bool is_cast_or_division(const RowTree &tree)
-{
-	return tree.kind == Node::kCast || tree.name == "/" || tree.name == "%";
-}
-
-/* An earlier condition may be meant to guard it. */
-bool may_fail(const RowTree &condition)
-{
-	return condition.contains(is_cast_or_division);
-}
-
-/* The planner would compute it before any guard, unless a subquery hides its values. */
-bool may_fail_in_planner(const RowTree &tree)
-{
-	return is_cast_or_division(tree) && !tree.contains([](const RowTree &part) { return part.kind == Node::kColumn; });
-}
-
-bool equals_no_id(const RowTree &tree)
-{
-	const RowValue *value = tree.value;
-	return value && value->type == "point_id" && !value->is_array && value->bytes && !model::is_point_id(*value->bytes);
-}
-
-/* Unset for other types. */
-std::optional<std::string> constant_text(std::string_view type, std::string_view bytes)
-{
-	if (type == "float8" && bytes.size() == sizeof(double))
-		return fmt::to_string(postgres::read_float8(bytes));
-	if (type != "text" && (type != "jsonb" || !bytes.starts_with(rows::kJsonbVersion)))
-		return std::nullopt;
-	if (bytes.find('\0') != bytes.npos)
-		throw model::wrong_input("A text in a condition has the byte 0");
-	return std::string(bytes.substr(type == "jsonb" ? 1 : 0));
-}
-
-struct TreeWriter {
-	const RowRead &read;
-	const std::vector<TableColumn> columns;
-	postgres::Parameters *parameters;
-	std::string deferred{};
-
-	std::string column(std::string_view name, std::string_view type)
+class RowStatementWriter {
+public:
+	RowStatementWriter(const OwnTarget &target, const RowRead &read, const RowIndexes &indexes, unsigned attempt)
+		: target_(target), read_(read), query_(*read.query), indexes_(indexes), attempt_(attempt),
+		  filter_(indexes.filter()), parameters_(target.extension.types), trees_(target, read, &parameters_)
 	{
-		const TableColumn &found = fitting_column(columns, name, type);
-		return found.stored.empty() ? parameters->add_jsonb(read.key) : "t." + found.stored;
 	}
 
-	std::string value(const RowValue &given) const
+	RowStatement write()
 	{
-		if (!given.bytes)
-			return fmt::format("NULL::{}{}", given.type, given.is_array ? "[]" : "");
-		if (!given.is_array)
-			return parameters->add(std::string(*given.bytes), given.type);
-		std::vector<rows::Field> elements = given.elements();
-		const auto *builtin = std::ranges::find(rows::kBuiltinTypes, given.type, &rows::BuiltinType::name);
-		if (builtin != std::end(rows::kBuiltinTypes))
-			return parameters->add_array(elements, given.type, builtin->oid);
-		std::erase_if(elements, [](const rows::Field &id) { return id && !model::is_point_id(*id); });
-		return parameters->add_array(elements, given.type, parameters->types().point_id);
+		std::string sql = query_.kind == Read::kNearest      ? search_sql()
+						  : query_.kind == Read::kCount      ? count_sql()
+						  : query_.kind == Read::kGroups     ? groups_sql()
+						  : query_.kind == Read::kTextCounts ? text_counts_sql()
+															 : first_rows_sql();
+		return {{std::move(parameters_), std::move(sql)}, is_last_};
 	}
 
-	/* Searches that differ in the value of payload_test() share a plan. A scan needs it for its estimate. */
-	bool wants_constant(const RowTree &tree, size_t place) const
+private:
+	/* ---- as the planner likes ---- */
+
+	/* Ids sort by their type, so the outermost one tells whether all fit. */
+	std::string id_check() const
 	{
-		constexpr size_t kTestedValue = 3;
-		if (tree.name == "payload_test" && place == kTestedValue)
-			return read.query->kind != rows::Read::kNearest;
-		return is_payload_filter(tree) || rows::is_among(tree.name, rows::kArithmetic);
+		if (!query_.id_type)
+			return "";
+		return fmt::format(" AND coalesce((SELECT id::{} IS NOT NULL FROM {} AS o ORDER BY o.id {} LIMIT 1), true)",
+						   *query_.id_type, target_.table, query_.id_type == "uuid" ? "ASC" : "DESC");
 	}
 
-	std::string argument(const RowTree &tree, size_t place)
+	/* Unless it searches, it hides the conditions without an index from the planner. That would guess that few rows
+	 * pass them, and read the whole table for each page. It could also answer a bound on a distance from the graph.
+	 * A condition beside its implied filter is hidden so that it does not count twice, or it is left to `deferred`. */
+	std::string from_matching_rows(std::string *deferred = nullptr)
 	{
-		const RowValue *given = tree.arguments[place].value;
-		if (given && may_fail_in_planner(tree))
-			return fmt::format("(SELECT {})", value(*given));
-		if (given && given->bytes && !given->is_array && wants_constant(tree, place))
-			if (const auto text = constant_text(given->type, *given->bytes))
-				return fmt::format("{}::{}", postgres::quote_literal(*text), given->type);
-		return sql(tree.arguments[place]);
-	}
-
-	std::string sql(const RowTree &tree)
-	{
-		if (tree.kind == Node::kOperator && std::ranges::any_of(tree.arguments, equals_no_id))
-			return tree.name == "<>" ? "true" : "false";
-		std::vector<std::string> parts(tree.arguments.size());
-		for (size_t i = 0; i < parts.size(); i++)
-			parts[i] = argument(tree, i);
-		switch (tree.kind) {
-		case Node::kColumn:
-			return column(tree.name, tree.type);
-		case Node::kValue:
-			return value(*tree.value);
-		case Node::kAnd:
-		case Node::kOr:
-			return fmt::format("({})", fmt::join(parts, tree.kind == Node::kAnd ? " AND " : " OR "));
-		case Node::kNot:
-			return fmt::format("(NOT {})", parts[0]);
-		case Node::kIsNull:
-			return fmt::format("({} IS NULL)", parts[0]);
-		case Node::kOperator:
-			return fmt::format("({} {} {})", parts.size() > 1 ? parts[0] : "", tree.name, parts.back());
-		case Node::kAny:
-		case Node::kAll:
-			return fmt::format("({} {} {} ({}))", parts[0], tree.name, tree.kind == Node::kAny ? "ANY" : "ALL",
-							   parts[1]);
-		case Node::kFunction:
-			return fmt::format("{}({})", tree.name, fmt::join(parts, ", "));
-		case Node::kCast:
-			break;
-		}
-		return fmt::format("{}::{}", parts[0], tree.name);
-	}
-
-	/* A scan hides the conditions without an index from the planner. It would guess that few rows pass them, and
-	 * read the whole table for each page. It could also answer a bound on a distance from the graph.
-	 * A condition beside its implied filter is hidden so that it does not count twice. */
-	std::string conditions(const ShardSchema &schema, bool may_defer)
-	{
-		std::string open, hidden;
-		for (const RowTree &condition : read.query->conditions) {
-			if (const std::optional<model::Filter> implied = implied_filter(condition, schema)) {
-				open += " AND " + filter_sql(*implied, schema, parameters);
-				(may_defer ? deferred : hidden) += " AND " + sql(condition);
-				continue;
-			}
+		std::string open = from_matches(target_, read_.filter.get(), &parameters_) + id_check(), hidden;
+		if (!filter_.must.empty())
+			open += " AND " + filter_sql(filter_, target_.schema, &parameters_);
+		for (size_t i = 0; i < query_.conditions.size() && !indexes_.is_exact(); i++) {
+			const RowTree &condition = query_.conditions[i];
 			const bool is_guarded = !hidden.empty() && may_fail(condition);
-			const bool is_open = !is_guarded && (read.query->kind == rows::Read::kNearest || may_use_index(condition));
-			(is_open ? open : hidden) += " AND " + sql(condition);
+			const bool is_searched = query_.kind == Read::kNearest && condition.kind != rows::Node::kAll;
+			if (indexes_.implied_by(i))
+				(deferred ? *deferred : hidden) += " AND " + trees_.of(condition);
+			else if (!is_guarded && (is_searched || may_use_index(condition)))
+				open += " AND " + trees_.of(condition, TreeSql::Lists::kAsArrays);
+			else
+				hidden += " AND " + trees_.of(condition);
 		}
-		if (read.from)
-			open += " AND t.id >= " + parameters->add_point_id(*read.from);
+		if (read_.from)
+			open += fmt::format(" AND t.id {} {}",
+								query_.kind == Read::kScanDown ? "<=" : ">=", parameters_.add_point_id(*read_.from));
 		return hidden.empty() ? open : fmt::format("{} AND coalesce(true{}, false)", open, hidden);
 	}
+
+	/* The id is NULL unless the conditions of `is_right` hold. Each begins with AND. */
+	std::string select_sql(const std::string &is_right)
+	{
+		std::string sql = fmt::format("SELECT CASE WHEN true{} THEN t.id END, {}::float8", is_right,
+									  query_.distance ? trees_.of(*query_.distance) : "NULL");
+		for (const model::RowColumn &column : query_.columns)
+			sql += ", " + trees_.column(column.name, column.type);
+		return sql;
+	}
+
+	/* A search is faster if indexes decide its whole filter. So it first tests the conditions that imply that filter
+	 * only on the rows that it finds. They can then guard nothing. The filter of a date is a little too wide, so such
+	 * a search tries more rows, of which the last has no id. */
+	std::string search_sql()
+	{
+		bool defers = attempt_ == 0 && !may_fail(*query_.distance);
+		for (size_t i = 0; i < query_.conditions.size(); i++)
+			defers = defers && (indexes_.implied_by(i) || !may_fail(query_.conditions[i]));
+		is_last_ = !defers;
+		std::string deferred;
+		const std::string rows = from_matching_rows(defers ? &deferred : nullptr);
+		const std::string search = select_sql(deferred) + rows + " ORDER BY " + sort_sql("2", query_.direction);
+		if (deferred.empty() || !indexes_.has_wide_filter())
+			return search + limit_sql(read_.limit);
+		const uint64_t tried = read_.limit * 3 / 2 + 2;
+		std::string names;
+		for (size_t i = 0; i <= query_.columns.size(); i++)
+			names += fmt::format(", f{}", i);
+		return fmt::format(
+			"SELECT CASE WHEN place < {0} THEN id END{1} FROM (SELECT *, row_number() OVER (ROWS CURRENT ROW) AS place"
+			" FROM ({2}{3}) AS s (id{1})) AS s WHERE id IS NOT NULL OR place = {0}{4}",
+			tried, names, search, limit_sql(tried), limit_sql(read_.limit));
+	}
+
+	/* ---- through the functions that read payload indexes ---- */
+
+	/* A condition with an index of its own is better left to the planner. */
+	bool may_read_indexes() const
+	{
+		for (size_t i = 0; i < query_.conditions.size(); i++)
+			if (!indexes_.implied_by(i) && may_use_index(query_.conditions[i]))
+				return false;
+		return !read_.filter && target_.extension.reads_indexes && payload_query(filter_, target_.schema);
+	}
+
+	bool indexes_decide() const { return indexes_.is_exact() && may_read_indexes(); }
+
+	/* Addresses that include the first `wanted` points of the filter that also pass `more`. */
+	std::string first_addresses(const char *function, const model::Filter &more, uint64_t wanted,
+								const std::string &arguments)
+	{
+		model::Filter both = more;
+		both.must.insert(both.must.end(), filter_.must.begin(), filter_.must.end());
+		return fmt::format("{}('{}', {}, {}, {})", function, target_.table,
+						   parameters_.add_jsonb(payload_query(both, target_.schema).value().json), wanted, arguments);
+	}
+
+	std::string first_by_key(const model::Filter &more, uint64_t wanted)
+	{
+		return first_addresses("payload_first_by_key", more, wanted,
+							   read_.from ? parameters_.add_point_id(*read_.from) : "NULL::point_id");
+	}
+
+	std::string first_by_value(const IndexedField &field, bool descending, uint64_t wanted)
+	{
+		return first_addresses("payload_first_by_value", {}, wanted,
+							   fmt::format("{}, {}", field_sql(field.path, field.type), descending));
+	}
+
+	/* The index lacks the points without a value. As a jsonb, a null and a missing key sort at opposite ends. */
+	std::string first_by_order(const IndexedField &field, const model::RowOrder &order, uint64_t wanted)
+	{
+		const model::Condition empty = model::IsEmptyCondition{field.path}, null = model::IsNullCondition{field.path};
+		std::string addresses = first_by_value(field, order.direction.descending, wanted);
+		if (!order.is_json)
+			return addresses + " || " + first_by_key({{empty}, {}, {}, {}}, wanted);
+		addresses += " || " + first_by_key({{null}, {}, {}, {}}, wanted);
+		return addresses + " || " + first_by_key({{empty}, {}, {null}, {}}, wanted);
+	}
+
+	/* OFFSET 0 keeps the planner from serving an order by a scan of the whole primary key. */
+	std::string rows_at(const std::string &addresses)
+	{
+		return fmt::format(" FROM (SELECT *{} WHERE ctid = ANY ((SELECT {})::tid[]){} OFFSET 0) AS t", target_.from,
+						   addresses, read_.from ? " AND t.id >= " + parameters_.add_point_id(*read_.from) : "");
+	}
+
+	/* A window from the first row in the index's order up to the last that SQL may sort before the current one. */
+	std::string window_of_rivals() const
+	{
+		if (query_.kind == Read::kScan)
+			return "ORDER BY t.id";
+		const FieldOrder &order = *indexes_.order();
+		const model::RowOrder &first = query_.orders.front();
+		const std::string json = field_value_sql("t.payload", order.field.path);
+		if (order.slack == 0)
+			return "ORDER BY " +
+				   sort_sql(first.is_json ? json : fmt::format("nullif({}, 'null')", json), first.direction);
+		const std::string instant =
+			fmt::format("coalesce((payload_datetimes(t.payload, '{}'))[1], CASE WHEN {} AND {} = 'null' THEN {} END)",
+						order.field.path, first.is_json, json, INT64_MIN / 2);
+		return fmt::format("ORDER BY {} RANGE BETWEEN UNBOUNDED PRECEDING AND {} FOLLOWING",
+						   sort_sql(instant, first.direction), order.slack);
+	}
+
+	/* ---- scans and first rows ---- */
+
+	/* Two strings or containers in a jsonb compare by the database's collation. Other values sort alike everywhere. */
+	std::string order_sql(std::string *is_right)
+	{
+		if (query_.kind != Read::kFirst)
+			return query_.kind == Read::kScan ? " ORDER BY t.id" : " ORDER BY t.id DESC";
+		std::vector<std::string> keys;
+		for (const model::RowOrder &order : query_.orders) {
+			const std::string key = trees_.of(order.key);
+			keys.push_back(sort_sql(key, order.direction));
+			if (order.is_json && !(query_.by_code_point && target_.extension.by_code_point))
+				*is_right += fmt::format(" AND (jsonb_typeof({}) IN ('string', 'array', 'object')) IS NOT TRUE", key);
+		}
+		return fmt::format(" ORDER BY {}", fmt::join(keys, ", "));
+	}
+
+	/* It takes the first points from an index. If they may not suffice, it takes more than the limit, and eight times as
+	 * many in each attempt. A row is right if all its rivals were taken, and a short result if all points were. */
+	std::string first_rows_sql()
+	{
+		constexpr uint64_t kSpareRows = 32, kLeastPointsPerRow = 4, kMostAttempts = 10;
+		std::string is_right;
+		const std::string order = order_sql(&is_right), limit = limit_sql(read_.limit);
+		const FieldOrder *by_field = indexes_.order();
+		const bool suffices = indexes_.is_exact() && (!by_field || (by_field->slack == 0 && query_.orders.size() == 1));
+		const uint64_t wanted =
+			suffices ? read_.limit : (2 * read_.limit + kSpareRows) << 3 * std::min<uint64_t>(attempt_, kMostAttempts);
+		const bool has_index = by_field != nullptr || (query_.kind == Read::kScan && !filter_.must.empty());
+		if (!has_index || !may_read_indexes() || (!suffices && wanted > target_.points / kLeastPointsPerRow))
+			return select_sql(is_right) + from_matching_rows() + order + limit;
+		const std::string rows = rows_at(by_field ? first_by_order(by_field->field, query_.orders.front(), wanted)
+												  : first_by_key({}, wanted));
+		if (suffices)
+			return select_sql(is_right) + rows + order + limit;
+		is_last_ = false;
+		std::string conditions, nulls;
+		for (const RowTree &condition : query_.conditions)
+			conditions += " AND " + trees_.of(condition);
+		for (size_t i = 0; i <= query_.columns.size(); i++)
+			nulls += ", NULL";
+		return fmt::format("WITH taken AS MATERIALIZED (SELECT *, count(*) OVER ({0}) AS rivals{1})"
+						   " ({2} FROM taken AS t WHERE coalesce(true{3}, false){4}{5})"
+						   " UNION ALL (SELECT NULL{6} FROM taken WHERE rivals >= {7} LIMIT 1){5}",
+						   window_of_rivals(), rows, select_sql(fmt::format("{} AND rivals < {}", is_right, wanted)),
+						   conditions, order, limit, nulls, wanted);
+	}
+
+	/* ---- counts and groups ---- */
+
+	std::string count_sql()
+	{
+		if (filter_.must.empty() || !indexes_decide())
+			return "SELECT count(*)" + from_matching_rows();
+		const auto filter = std::make_shared<const model::Filter>(filter_);
+		postgres::Statement statement = count_statement(target_, {filter}, {filter});
+		parameters_ = std::move(statement.parameters);
+		return std::move(statement.sql);
+	}
+
+	std::string aggregate_sql(const model::RowAggregate &aggregate, bool has_weights)
+	{
+		const std::vector<RowTree> &arguments = aggregate.arguments;
+		const std::string value = arguments.empty() ? "" : trees_.of(arguments[0]);
+		const std::string filter = arguments.size() > 1 ? trees_.of(arguments[1]) : "true";
+		if (has_weights)
+			return fmt::format("coalesce(sum(weight) FILTER (WHERE CASE WHEN {} THEN {} IS NOT NULL END), 0)::bigint",
+							   filter, value.empty() ? "1" : value);
+		return fmt::format("{}({}){}", aggregate.name, value.empty() ? "*" : value,
+						   arguments.size() > 1 ? " FILTER (WHERE " + filter + ")" : "");
+	}
+
+	std::string from_grouped_rows(bool has_weights)
+	{
+		if (has_weights)
+			return from_counted_values(target_, *indexes_.counted(), filter_, &parameters_);
+		if (!indexes_.order() || !indexes_decide())
+			return from_matching_rows();
+		const std::string least = first_by_value(indexes_.order()->field, false, 1);
+		return rows_at(least + " || " + first_by_value(indexes_.order()->field, true, 1));
+	}
+
+	/* Each value of the index is then a group. The caller merges the two kinds of NULL. */
+	bool counts_by_bare_field() const
+	{
+		const RowTree &key = query_.keys.front();
+		return query_.keys.size() == 1 && key.kind == rows::Node::kOperator &&
+			   (key.name.starts_with("->") || key.name.starts_with("#>")) &&
+			   (query_.aggregates.empty() ||
+				(query_.aggregates.size() == 1 && query_.aggregates.front().arguments.empty()));
+	}
+
+	/* The first group beyond the limit of bytes has no id, and ends the result. */
+	std::string groups_sql()
+	{
+		const bool has_weights = attempt_ == 0 && indexes_.counted() != nullptr && indexes_decide();
+		is_last_ = !has_weights;
+		if (has_weights && counts_by_bare_field())
+			return fmt::format("SELECT CASE WHEN weight > 0 THEN {} END, NULL::float8, {}{}{}", kAnyId,
+							   trees_.of(query_.keys.front()), query_.aggregates.empty() ? "" : ", weight",
+							   from_grouped_rows(true));
+		std::string fields, places;
+		for (size_t i = 0; i < query_.keys.size(); i++) {
+			fields += fmt::format(", {} AS k{}", trees_.of(query_.keys[i]), i);
+			places += fmt::format("{}k{}", i == 0 ? " GROUP BY " : ", ", i);
+		}
+		for (size_t i = 0; i < query_.aggregates.size(); i++)
+			fields += fmt::format(", {} AS a{}", aggregate_sql(query_.aggregates[i], has_weights), i);
+		const std::string groups = fmt::format("SELECT CASE WHEN {} THEN {} END AS id, NULL::float8 AS distance{}{}{}",
+											   has_weights ? "count(weight) = count(*)" : "true", kAnyId, fields,
+											   from_grouped_rows(has_weights), places);
+		if (has_weights || query_.keys.empty())
+			return groups;
+		std::string names;
+		for (size_t i = 0; i < query_.keys.size() + query_.aggregates.size(); i++)
+			names += i < query_.keys.size() ? fmt::format(", k{}", i) : fmt::format(", a{}", i - query_.keys.size());
+		return fmt::format(
+			"SELECT CASE WHEN bytes <= {0} THEN id END, distance{1} FROM (SELECT *, pg_column_size(g) AS own,"
+			" sum(pg_column_size(g)) OVER (ROWS UNBOUNDED PRECEDING) AS bytes FROM ({2}) AS g) AS g"
+			" WHERE bytes - own <= {0}",
+			read_.limit, names, groups);
+	}
+
+	std::string text_counts_sql()
+	{
+		const std::string field(*query_.values[0].bytes);
+		const auto found = target_.schema.payload_indexes.find(field);
+		if (found == target_.schema.payload_indexes.end() || !found->second.schema.text.scoring)
+			throw model::wrong_input("The field " + model::json_bytes(field) + " has no text index with `scoring`");
+		if (found->second.key_version < kKeyVersion)
+			throw model::Error(model::ErrorKind::kUnavailable,
+							   "The text index on " + model::json_bytes(field) + " is still being built");
+		return fmt::format(
+			"SELECT {0}, NULL::float8, q::text, textquery_counts(q, '{1}')::text FROM to_textquery({2}, '{1}') AS q",
+			kAnyId, target_.table + "_" + found->second.suffix + kScoringIndex,
+			parameters_.add(std::string(*query_.values[1].bytes), "text"));
+	}
+
+	const OwnTarget &target_;
+	const RowRead &read_;
+	const model::RowQuery &query_;
+	const RowIndexes &indexes_;
+	const unsigned attempt_;
+	const model::Filter filter_;
+	postgres::Parameters parameters_;
+	TreeSql trees_;
+	bool is_last_ = true;
 };
 
 } /* namespace */
 
-RowSql row_sql(const ShardSchema &schema, const RowRead &read, Recheck recheck, postgres::Parameters *parameters)
+RowStatement row_statement(const OwnTarget &target, const RowRead &read, const RowIndexes &indexes, unsigned attempt)
 {
-	const model::RowQuery &query = *read.query;
-	TreeWriter writer{read, table_columns(schema, !read.key.empty()), parameters};
-	const bool may_defer = recheck == Recheck::kDeferred && query.kind == rows::Read::kNearest &&
-						   !may_fail(*query.distance) && std::ranges::none_of(query.conditions, may_fail);
-	RowSql out{"SELECT count(*)", writer.conditions(schema, may_defer), ""};
-	if (query.kind == rows::Read::kCount)
-		return out;
-	out.select = fmt::format("SELECT CASE WHEN true{} THEN t.id END, {}::float8", writer.deferred,
-							 query.distance ? writer.sql(*query.distance) : "NULL");
-	for (const model::RowColumn &column : query.columns)
-		out.select += ", " + writer.column(column.name, column.type);
-	out.order = query.kind == rows::Read::kScan
-					? " ORDER BY 1"
-					: fmt::format(" ORDER BY 2 {} NULLS {}", query.direction.descending ? "DESC" : "ASC",
-								  query.direction.nulls_first ? "FIRST" : "LAST");
-	return out;
+	return RowStatementWriter(target, read, indexes, attempt).write();
 }
 
 } /* namespace vecext::shard */

@@ -285,6 +285,22 @@ VECEXT_FUNCTION(vecext_sparsevec_idf)
 	PG_RETURN_POINTER(types::weight_by_idf(query, counts->totals.documents, frequencies));
 }
 
+/* textquery_counts(query, index) */
+VECEXT_FUNCTION(vecext_textquery_counts)
+{
+	const bm25::TextQuery query = types::textquery_from(PG_GETARG_DATUM(0));
+	StatementCounts *counts = counts_of_call(fcinfo, CorpusKind::kTexts);
+	const uint64_t *frequencies = frequencies_of(counts, query.terms);
+	ArrayBuildState *all = initArrayResult(INT8OID, CurrentMemoryContext, false);
+	const auto add = [all](uint64_t count) {
+		accumArrayResult(all, Int64GetDatum(static_cast<int64>(count)), false, INT8OID, CurrentMemoryContext);
+	};
+	add(counts->totals.documents);
+	add(counts->totals.tokens);
+	std::for_each_n(frequencies, query.terms.size(), add);
+	return makeArrayResult(all, CurrentMemoryContext);
+}
+
 /* to_textquery(query, index, k, b) */
 VECEXT_FUNCTION(vecext_to_textquery)
 {

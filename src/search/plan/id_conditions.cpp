@@ -147,8 +147,7 @@ Expr *list_of_alternatives(PlannerInfo *root, BoolExpr *given)
 Var *keyed_column(const RelOptInfo *rel, const void *expression)
 {
 	const auto *call = static_cast<const FuncExpr *>(expression);
-	if (!IsA(call, FuncExpr) ||
-		(code_of(call->funcid) != vecext_point_id_key_int8 && code_of(call->funcid) != vecext_uuid_to_point_id))
+	if (!IsA(call, FuncExpr) || !makes_id_key(call->funcid))
 		return nullptr;
 	const auto *cast = static_cast<const FuncExpr *>(linitial(call->args));
 	const bool widens = IsA(cast, FuncExpr) && (cast->funcid == F_INT8_INT4 || cast->funcid == F_INT8_INT2);
@@ -181,6 +180,11 @@ RestrictInfo *turned_around(const RelOptInfo *rel, RestrictInfo *join)
 }
 
 } /* namespace */
+
+bool makes_id_key(Oid function)
+{
+	return code_of(function) == vecext_point_id_key_int8 || code_of(function) == vecext_uuid_to_point_id;
+}
 
 Expr *as_id_list(PlannerInfo *root, Expr *condition)
 {

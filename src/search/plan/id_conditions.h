@@ -18,6 +18,9 @@ Expr *as_id_list(PlannerInfo *root, Expr *condition);
  * only the ones for a member that `matches`. */
 List *movable_join_conditions(PlannerInfo *root, RelOptInfo *rel, ec_matches_callback_type matches);
 
+/* Whether the function gives the key of an integer or a uuid. It never fails. */
+bool makes_id_key(Oid function);
+
 /* For a plain table whose usual paths are made. */
 void add_id_paths(PlannerInfo *root, RelOptInfo *rel);
 

@@ -11,6 +11,7 @@ extern "C" {
 #include "optimizer/plancat.h"
 #include "optimizer/restrictinfo.h"
 #include "optimizer/subselect.h"
+#include "parser/parse_oper.h"
 #include "parser/parsetree.h"
 #include "rewrite/rewriteManip.h"
 #include "utils/lsyscache.h"
@@ -55,14 +56,25 @@ Node *all_conditions(const RelOptInfo *rel)
 	return reinterpret_cast<Node *>(make_ands_explicit(extract_actual_clauses(rel->baserestrictinfo, false)));
 }
 
-/* Leakproof conditions may be tested in any order, and none of them is an approximate search. */
-bool can_be_read_again(const PlannerInfo *root, const RelOptInfo *rel)
+bool has_repeatable_scan(const PlannerInfo *root, const RelOptInfo *rel)
 {
 	const RangeTblEntry *table = planner_rt_fetch(rel->relid, root);
 	return table->rtekind == RTE_RELATION && table->relkind == RELKIND_RELATION && !table->inh &&
-		   table->tablesample == nullptr && !is_on_nullable_side(root, rel) &&
-		   !contain_leaked_vars(all_conditions(rel)) && !contain_subplans(all_conditions(rel)) &&
+		   table->tablesample == nullptr && !is_on_nullable_side(root, rel) && !contain_subplans(all_conditions(rel)) &&
 		   !contain_volatile_functions(all_conditions(rel));
+}
+
+/* Leakproof conditions may be tested in any order, and none of them is an approximate search. */
+bool can_be_read_again(const PlannerInfo *root, const RelOptInfo *rel)
+{
+	return has_repeatable_scan(root, rel) && !contain_leaked_vars(all_conditions(rel));
+}
+
+/* A bound on a distance has one, and an index may answer that approximately. */
+bool has_float_operator(Node *node, void *)
+{
+	return node != nullptr && ((IsA(node, OpExpr) && castNode(OpExpr, node)->opresulttype == FLOAT8OID) ||
+							   pg::walk_expression(node, has_float_operator, nullptr));
 }
 
 /* Replaces *best by a join of `own` that keeps fewer rows. */
@@ -108,9 +120,9 @@ Node *for_first_table(const void *expression, const RelOptInfo *rel)
 	return copy;
 }
 
-Query *query_of_keys(const PlannerInfo *root, const KeyJoin &join)
+Query *query_of_keys(const PlannerInfo *root, const RelOptInfo *other, Expr *key)
 {
-	auto *table = static_cast<RangeTblEntry *>(copyObjectImpl(planner_rt_fetch(join.other->relid, root)));
+	auto *table = static_cast<RangeTblEntry *>(copyObjectImpl(planner_rt_fetch(other->relid, root)));
 	table->securityQuals = NIL; /* all_conditions() has them */
 	RangeTblRef *reference = makeNode(RangeTblRef);
 	reference->rtindex = 1;
@@ -118,9 +130,9 @@ Query *query_of_keys(const PlannerInfo *root, const KeyJoin &join)
 	query->commandType = CMD_SELECT;
 	query->rtable = list_make1(table);
 	pg::share_privileges(root->parse, query);
-	query->jointree = makeFromExpr(list_make1(reference), for_first_table(all_conditions(join.other), join.other));
+	query->jointree = makeFromExpr(list_make1(reference), for_first_table(all_conditions(other), other));
 	query->targetList =
-		list_make1(makeTargetEntry(reinterpret_cast<Expr *>(for_first_table(join.key, join.other)), 1, nullptr, false));
+		list_make1(makeTargetEntry(reinterpret_cast<Expr *>(for_first_table(key, other)), 1, nullptr, false));
 	return query;
 }
 
@@ -135,7 +147,7 @@ SubPlan *plan_of_keys(PlannerInfo *root, const KeyJoin &join)
 	in->subLinkType = ANY_SUBLINK;
 	in->testexpr = reinterpret_cast<Node *>(
 		make_opclause(join.op, BOOLOID, false, join.own, &key->xpr, InvalidOid, join.collation));
-	in->subselect = reinterpret_cast<Node *>(query_of_keys(root, join));
+	in->subselect = reinterpret_cast<Node *>(query_of_keys(root, join.other, join.key));
 	in->location = -1;
 	return castNode(SubPlan, SS_process_sublinks(root, reinterpret_cast<Node *>(in), true));
 }
@@ -167,6 +179,31 @@ RestrictInfo *join_key_condition(PlannerInfo *root, const RelOptInfo *rel)
 	RestrictInfo *condition = make_simple_restrictinfo(root, &keys->xpr);
 	condition->norm_selec = join.share;
 	return condition;
+}
+
+/* Without policies and barriers, no order of the conditions is prescribed. */
+bool can_list_keys(const PlannerInfo *root, const RelOptInfo *other)
+{
+	return can_be_read_again(root, other) || (has_repeatable_scan(root, other) && root->qual_security_level == 0 &&
+											  !has_float_operator(all_conditions(other), nullptr));
+}
+
+Expr *array_of_keys(PlannerInfo *root, const RelOptInfo *other, Expr *key, int64 most)
+{
+	Query *query = query_of_keys(root, other, key);
+	SortGroupClause *distinct = makeNode(SortGroupClause);
+	distinct->tleSortGroupRef = linitial_node(TargetEntry, query->targetList)->ressortgroupref = 1;
+	get_sort_group_operators(exprType(reinterpret_cast<Node *>(key)), false, true, false, &distinct->sortop,
+							 &distinct->eqop, nullptr, &distinct->hashable);
+	query->distinctClause = list_make1(distinct);
+	query->limitCount = reinterpret_cast<Node *>(
+		makeConst(INT8OID, -1, InvalidOid, sizeof(int64), Int64GetDatum(most), false, FLOAT8PASSBYVAL));
+	query->limitOption = LIMIT_OPTION_COUNT;
+	SubLink *array = makeNode(SubLink);
+	array->subLinkType = ARRAY_SUBLINK;
+	array->subselect = reinterpret_cast<Node *>(query);
+	array->location = -1;
+	return reinterpret_cast<Expr *>(SS_process_sublinks(root, reinterpret_cast<Node *>(array), false));
 }
 
 } /* namespace vecext::search */

@@ -14,4 +14,10 @@ namespace vecext::search {
 /* That condition for the joined table that keeps the fewest rows. Null if fetching its keys would not pay. */
 RestrictInfo *join_key_condition(PlannerInfo *root, const RelOptInfo *rel);
 
+/* Whether array_of_keys() can read the table a second time. */
+bool can_list_keys(const PlannerInfo *root, const RelOptInfo *other);
+
+/* The parameter of a new InitPlan: up to `most` distinct values of `key` in the rows that pass the table's conditions. */
+Expr *array_of_keys(PlannerInfo *root, const RelOptInfo *other, Expr *key, int64 most);
+
 } /* namespace vecext::search */

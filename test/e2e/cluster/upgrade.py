@@ -118,6 +118,15 @@ def count_is_whole(peer):
     same(wait_until(lambda: peer.psql("SELECT count(*) FROM qdrant.spread")), "30")
 
 
+def reports_need_no_new_peer(peer):
+    """The session does what an older peer cannot."""
+    report = "SELECT lower(payload ->> 'a'), count(*), sum(version * 0) FROM qdrant.spread GROUP BY 1 ORDER BY 1"
+    latest = "SELECT id FROM qdrant.spread WHERE id > 5 ORDER BY id DESC LIMIT 2"
+    changes = "".join(f"""UPDATE qdrant.spread SET payload = '{{"a": "{a}"}}' WHERE id < 3;""" for a in "XY")
+    same(peer.psql(f"{changes} {report}; {latest}").splitlines()[-4:], ["y|3|0", "|27|0", "29", "28"])
+    assert "Remote Group Key" not in peer.psql(f"EXPLAIN {report}")
+
+
 def targets_are_accepted(peers):
     """The last peer is older, and searches with its usual ef."""
     indexed = {"optimizers_config": {"indexing_threshold": 1}, "hnsw_config": {"full_scan_threshold": 10}}
@@ -155,6 +164,7 @@ def main():
             cluster.case("two peers are upgraded", roll, app, peers[:2], new)
             for peer in (first, peers[2]):
                 cluster.case(f"SQL on {peer} reaches both versions", count_is_whole, peer)
+            cluster.case("reports and transactions work beside an older peer", reports_need_no_new_peer, first)
             cluster.case("a search with a target recall reaches both versions", targets_are_accepted, peers)
             cluster.case("a vector on disk gets a graph beside an older peer", lists_wait_for_all_peers, peers)
             cluster.case("shards fail over together beside an older peer", peer_is_given_up, peers)

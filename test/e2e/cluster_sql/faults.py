@@ -1,6 +1,7 @@
 # faults.py: the suite cluster_sql_faults. Random statements give the same as on a local copy of the rows,
 # while peers die, shards move and the collection is resharded.
 
+import contextlib
 import os
 import random
 from concurrent.futures import ThreadPoolExecutor
@@ -16,6 +17,7 @@ from tap import same
 
 SEED = int(os.environ.get("SEED", "1"))
 ROUNDS = 600 if LONG else 40
+RETRIED = (psycopg.errors.SerializationFailure, psycopg.errors.StatementCompletionUnknown)
 
 
 class Twin:
@@ -45,14 +47,49 @@ class Twin:
             try:
                 count = sql(statement.replace("points", self.table))
                 return same(wanted if attempt else count, wanted, statement)
-            except (psycopg.errors.SerializationFailure, psycopg.errors.StatementCompletionUnknown) as error:
+            except RETRIED as error:
                 print(f"# repeated after {error.sqlstate}: {error.diag.message_primary}")
         raise AssertionError(f"{statement} fails again and again")
+
+    def transact(self, sql):
+        """A COMMIT may fail like any write. The collection then gets the copy's rows by single statements."""
+        steps = statements.transaction(self.draw)
+        for session in (sql, self.copy):
+            session("BEGIN")
+        for statement, before in steps:
+            if before:
+                self.copy(before.replace("points", "copy"))
+            try:
+                found = sql(statement.replace("points", self.table))
+            except psycopg.errors.ObjectNotInPrerequisiteState:
+                return sql("ROLLBACK"), self.copy("ROLLBACK")
+            wanted = self.copy(statement.replace("points", "copy"))
+            if "RETURNING" in statement:
+                found, wanted = sorted(found, key=str), sorted(wanted, key=str)
+            same(found, wanted, f"{statement}, in {steps}")
+        try:
+            sql("COMMIT")
+        except psycopg.errors.SerializationFailure:
+            return self.copy("ROLLBACK")
+        except psycopg.errors.StatementCompletionUnknown:
+            self.copy("COMMIT")
+            return self.restore()
+        return self.copy("COMMIT")
+
+    def restore(self):
+        gone = f"DELETE FROM {self.table} WHERE id NOT IN (SELECT id FROM copy)"
+        for statement in (gone, f"INSERT INTO {self.table} ({COLUMNS}) TABLE copy"):
+            for _ in range(5):
+                with contextlib.suppress(*RETRIED):
+                    self.copy(statement)
+                    break
 
     def step(self):
         sql, chance = self.draw.choice(self.sessions), self.draw.random()
         if chance < 0.05:
             return self.insert(sql, 3)
+        if chance < 0.1:
+            return self.transact(sql)
         if chance < 0.2:
             return self.write(sql, statements.write(self.draw))
         statement = statements.read(self.draw)

@@ -22,11 +22,12 @@ def psql(conninfo, script):
 
 
 def test_the_examples_of_the_readme_and_the_manual_run(a, b, c):
-    first, own, writes, administration, _ = blocks()
+    first, own, texts, writes, administration, _ = blocks()
     sql = Session(a)
     same(psql(a.conninfo, first), "1|A map")
     sql("CREATE DATABASE own")
     same(psql(f"{a.conninfo} dbname=own", own.replace("http://a:6333", a.url).replace("http://b:6333", b.url)), "2")
+    same(psql(b.conninfo, texts), "2")
     same(psql(c.conninfo, writes + "SELECT id, payload -> 'seen' FROM qdrant.docs"), "1|true")
     holders = [int(peer) for (peer,) in sql("SELECT peer_id FROM qdrant_cluster.replicas WHERE shard_id = 0")]
     (spare,) = {a.id, b.id, c.id}.difference(holders)

@@ -53,7 +53,6 @@ def test_errors_of_reads_have_their_sqlstates_and_grants_apply(a, c):
     assert not sql(f"{guarded} ORDER BY (payload ->> 'city')::float8 LIMIT 1")
     sql.refuses("22000", "SELECT id FROM qdrant.docs ORDER BY vector <=> '[1]' LIMIT 1", "dimensions")
     sql.refuses("22023", "SET vecext.read_consistency = 'some'", "some")
-    sql.refuses("0A000", "SELECT id FROM qdrant.docs FOR UPDATE")
     sql("CREATE ROLE reader; GRANT USAGE ON SCHEMA qdrant TO reader; GRANT SELECT (id) ON qdrant.docs TO reader")
     sql("SET ROLE reader")
     same(sql.count("docs"), POINTS)
@@ -181,8 +180,9 @@ def test_a_peer_with_all_shards_keeps_snapshots_and_row_locks(c):
     same(other("DELETE FROM qdrant.whole WHERE id = 2"), 1)
     same((sql.count("whole"), other.count("whole")), (50, 49))
     sql("INSERT INTO qdrant.whole (id) VALUES (2)")
-    sql.refuses("0A000", "EXECUTE whole")
+    same(len(sql("EXECUTE whole")), 50, "the plan of the local tables is renewed")
     sql("ROLLBACK")
+    assert "Foreign Scan" not in sql.plan("EXECUTE whole")
     for lock in ("TABLE qdrant.whole FOR SHARE", "LOCK qdrant.whole IN SHARE MODE"):
         sql.refuses("0A000", f"BEGIN; {lock}; DELETE FROM qdrant.whole; COMMIT", "both lock and write")
     c.process.send_signal(signal.SIGSTOP)

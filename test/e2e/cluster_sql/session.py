@@ -1,6 +1,7 @@
 # session.py: a session of psycopg, and the collections that the suites of this folder share.
 
 import json
+import re
 
 import psycopg
 from tap import same
@@ -53,6 +54,10 @@ class Session:
         for part in parts:
             assert part in plan, f"{part!r} is not in the plan of {statement}:\n{plan}"
         return plan
+
+    def counter(self, name, statement):
+        """The sum of all its figures of that name in EXPLAIN ANALYZE."""
+        return sum(map(int, re.findall(rf"{name}: (\d+)", self.plan(statement))))
 
     def refuses(self, sqlstate, statement, naming=""):
         try:

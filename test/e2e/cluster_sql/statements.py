@@ -3,6 +3,21 @@
 from tap import same
 
 
+TOTALS = (
+    "count(*)",
+    "count(v)",
+    "min(id), max(id)",
+    "max(payload ->> 'city')",
+    "sum((payload ->> 'n')::int)",
+    "sum((payload ->> 'n')::real)",
+    "avg((payload ->> 'i')::bigint)",
+    "avg((payload ->> 'n')::real)",
+    "min((payload -> 'n')::numeric) + 1",
+    "count(*) FILTER (WHERE payload ? 'city')",
+    "avg((payload ->> 'n')::int) FILTER (WHERE id < 100)",
+)
+
+
 def vector(draw):
     return str([draw.randrange(100) for _ in range(4)])
 
@@ -49,6 +64,13 @@ def condition(draw, depth=2):
             f"d.id = ANY (ARRAY[{ids}{draw.choice(['', ', NULL'])}])",
             f"d.id = md5('{n}9')::uuid",
             "current_user <> ''",
+            f"d.id {draw.choice(['<', '<=', '>', '>='])} {n * 8 - 20}",
+            f"d.payload -> 'n' {draw.choice(['<', '>=', '='])} '{n}'",
+            f"d.payload @@ '$.n > {n}'",
+            f"upper(d.payload ->> 'city') LIKE upper('%{draw.choice('BK')}%')",
+            f"coalesce((d.payload ->> 'n')::int, 7) < {n}",
+            f"((d.payload ->> 'n')::int > {n}) IS {draw.choice(['', 'NOT'])} {draw.choice(['TRUE', 'FALSE'])}",
+            f"CASE WHEN d.payload ? 'city' THEN length(d.payload ->> 'city') ELSE 0 END < {n % 8}",
         ]
     )
 
@@ -58,11 +80,19 @@ def read(draw):
     where, by = f"WHERE {condition(draw)}", distance(draw)
     limit = f"LIMIT {draw.choice([1, 3, 10, 70, 20000, '(SELECT 5)', 'NULL'])} OFFSET {draw.choice([0, 0, 4])}"
     some = f"o.number % {draw.choice([1, 7, 100])} = 0"
+    key = draw.choice(["payload ->> 'city'", "payload -> 'n'", "(payload ->> 'n')::int / 7", "payload -> 'tags'"])
+    way = draw.choice(["", "DESC", "DESC NULLS LAST", "NULLS FIRST"])
+    totals = ", ".join(draw.sample(TOTALS, 3))
     return draw.choice(
         [
             f"SELECT count(*) FROM points d {where}",
             f"SELECT d.payload -> 'n', count(v) FROM points d {where} GROUP BY 1 ORDER BY 1",
-            f"SELECT id, payload, v, half, multi, sparse FROM points d {where} ORDER BY id {limit}",
+            f"SELECT {totals} FROM points d {where}",
+            f"SELECT {key}, {totals} FROM points d {where} GROUP BY 1 HAVING count(*) > 1 ORDER BY 1",
+            f"SELECT DISTINCT {key} FROM points d {where} ORDER BY 1",
+            f"SELECT id, {key} FROM points d {where} ORDER BY 2 {way}, id {limit}",
+            f"SELECT id, payload, v, half, multi, sparse FROM points d {where} ORDER BY id {way} {limit}",
+            f"SELECT number, id FROM points d JOIN orders o ON (payload ->> 'i')::int = doc {where} AND {some} ORDER BY 1, 2",
             f"SELECT {by} FROM points d {where} ORDER BY 1 {limit}",
             f"SELECT id, payload FROM points d {where} ORDER BY {by}, id {limit}",
             f"SELECT 1 - ({by}) FROM points d {where} ORDER BY 1 DESC {draw.choice(['', 'NULLS LAST'])} {limit}",
@@ -94,6 +124,38 @@ def write(draw):
             f"DELETE FROM points d {where} AND d.payload -> 'n' = '{draw.randrange(50)}'",
         ]
     )
+
+
+def transaction(draw):
+    """Pairs of a statement and what the local copy runs before it. Its few ids make writes meet."""
+    steps, savepoints = [], 0
+    for _ in range(draw.randrange(3, 14)):
+        chance, one = draw.random(), draw.choice([0, 1, 2, 4, 5, 990_000, 990_001])
+        number = draw.randrange(50)
+        insert = f"INSERT INTO points (id, payload, v) VALUES ({one}, jsonb_build_object('n', {number}), '{vector(draw)}')"
+        if chance < 0.4:
+            steps.append((read(draw), None))
+        elif chance < 0.5:
+            steps.append((write(draw), None))
+        elif chance < 0.62:
+            steps.append((insert, f"DELETE FROM points WHERE id = {one}"))
+        elif chance < 0.88:
+            change = draw.choice(
+                [
+                    "DELETE FROM points",
+                    f"UPDATE points SET payload['n'] = to_jsonb((coalesce(payload['n']::int, 0) + {number}) % 50)",
+                    f"UPDATE points SET v = '{vector(draw)}'",
+                    "UPDATE points SET half = v::halfvec, payload = payload - 'city'",
+                ]
+            )
+            steps.append((f"{change} WHERE id IN ({one}, {draw.randrange(6)}) RETURNING id, payload, v", None))
+        elif savepoints and chance < 0.95:
+            savepoints -= 1
+            steps.append((draw.choice(["ROLLBACK TO s; RELEASE s", "RELEASE s"]), None))
+        else:
+            savepoints += 1
+            steps.append(("SAVEPOINT s", None))
+    return steps
 
 
 def prepare(sql):

@@ -42,7 +42,7 @@ def test_rows_are_sent_at_commit_in_order_without_those_rolled_back(a, b):
     sql(f"BEGIN; {INSERT.format(1)}; ROLLBACK")
     sql(f"BEGIN; SAVEPOINT s; {INSERT.format(2)}; ROLLBACK TO s; TABLE qdrant.notes; {INSERT.format(3)}; RELEASE s")
     sql(f"SAVEPOINT s; SAVEPOINT t; {INSERT.format(4)}; RELEASE t")
-    sql.refuses("0A000", "TABLE qdrant.notes")
+    same(sql("SELECT id, payload FROM qdrant.notes ORDER BY id"), [("3", {}), ("4", {})])
     sql(f"ROLLBACK TO s; {INSERT.format(5)}")
     sql("""INSERT INTO qdrant.notes (id, payload) VALUES (5, '{"last": true}')""")
     same(other.count("notes"), 0)

@@ -1,0 +1,14 @@
+/*
+ * commit.h: sends a transaction's pending rows just before its COMMIT.
+ *
+ * If no read has followed a write, they go in their order. Otherwise the writes of each point are first merged, since
+ * a second change would no longer find the version that the first has read.
+ */
+#pragma once
+
+namespace vecext::foreign {
+
+/* Raises 40003 if it fails after some points may have been written. */
+void send_pending_rows();
+
+} /* namespace vecext::foreign */

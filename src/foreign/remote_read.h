@@ -1,0 +1,123 @@
+/*
+ * remote_read.h: the requests of one read of a collection, as a stream of rows.
+ *
+ * A scan comes in growing pages, and a search in growing batches. A long list of ids is sent in parts. If the server
+ * declines to sort or group a part, its rows come from a scan instead.
+ */
+#pragma once
+
+#include "foreign/row_sorter.h"
+
+#include "foreign/options.h"
+#include "foreign/tree.h"
+
+namespace vecext::foreign {
+
+/* Parts of a message in vecext/row_format.h. */
+struct SentTrees {
+	int count = 0, value_count = 0;
+	std::string_view trees{}, values{};
+};
+
+/* The columns of a read. A name is added only once. */
+class ReadColumns {
+public:
+	/* Both return its place. */
+	int add(std::string_view name, std::string_view type);
+	int add(Form_pg_attribute column) { return add(column_name(column), column_type(column)); }
+
+	int count() const { return count_; }
+	std::string_view bytes() const { return names_.bytes(); }
+
+private:
+	Message names_;
+	int count_ = 0;
+};
+
+struct ReadCounters {
+	int64 requests, rows;
+};
+
+/* All that it points to must outlive the read. */
+struct ReadRequest {
+	RemoteTable table;
+	const ReadColumns *columns;
+	bool has_key;
+	rows::Read kind = rows::Read::kScan;
+	uint64 limit = kUsualLimit;                    /* of the first request */
+	std::optional<std::span<const IdBytes>> ids{}; /* ascending; the read has only these points */
+	std::span<const IdBytes> excluded{};
+	TreeNeeds needs{};
+	SentTrees order{}, conditions{}, join_keys{};
+	SentTrees additions{}; /* the lists at the end of a message; `count` is that of a group's fields */
+	rows::Direction direction{};
+	bool sorted_above = false; /* a node above puts late rows in their places (search/plan/late_rows.h) */
+	ReadCounters *counters = nullptr;
+
+	static constexpr uint64 kUsualLimit = 256;
+};
+
+/* It lives in the memory context in which it was made, and an error may jump over it. */
+class RemoteRead {
+public:
+	explicit RemoteRead(const ReadRequest &request);
+
+	/* The row lasts until the next call. */
+	bool next(RemoteRow *row);
+
+	/* Frees a temporary file. */
+	void end();
+
+private:
+	void begin_part();
+	std::span<const IdBytes> ids_of_part() const;
+	void write_message(rows::Read kind);
+	void fetch(rows::Read kind);
+	bool next_in_part(RemoteRow *row);
+	bool next_scanned(RemoteRow *row);
+	bool next_nearest(RemoteRow *row);
+	bool next_candidate(RemoteRow *row);
+	void remember_batch();
+	void sort_all();
+
+	ReadRequest request_;
+	MemoryContext memory_, answer_memory_;
+	const char *path_;
+	Message message_;
+	size_t part_ = 0, parts_ = 1;
+	uint64 limit_;
+
+	rows::Read kind_ = rows::Read::kScan; /* of the part's requests */
+	std::string_view batch_;              /* the rows of the last answer */
+	rows::Reader unread_;
+	rows::Field cursor_;
+	uint64 count_ = 0;
+	bool is_last_ = false;
+
+	/* Of a search: */
+	HTAB *returned_ = nullptr; /* the rows of earlier batches */
+	bool has_farthest_ = false;
+	std::optional<double> farthest_;
+	std::optional<RowSorter> sorted_;
+};
+
+struct StoredVersion {
+	PointName point;
+	uint64 version, stamp;
+};
+
+/* The points that have these ids, under any shard key. `key_column` is empty for none. */
+class StoredVersions {
+public:
+	StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids);
+	bool next(StoredVersion *found);
+
+private:
+	ReadColumns columns_;
+	std::optional<RemoteRead> read_;
+};
+
+/* Of the column "version". */
+uint64 version_in(std::string_view bytes);
+
+} /* namespace vecext::foreign */

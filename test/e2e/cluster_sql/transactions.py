@@ -1,0 +1,100 @@
+"""A transaction sees its own writes, and its COMMIT notices those of others. faults.py has the random ones."""
+
+from session import DOT, Session, fill
+from tap import same
+
+SEEN = """UPDATE {} SET payload = payload || jsonb_build_object('seen', coalesce(payload['seen']::int, 0) + 1)"""
+
+
+def test_the_writes_of_a_point_are_merged_and_keep_the_first_version(a, b):
+    sql, other = Session(a), Session(b)
+    sql.create("ledger", shard_number=3)
+    fill(sql, "ledger", 6000)
+    seen = SEEN.format("qdrant.ledger")
+    sql(f"BEGIN; {seen} WHERE id IN (1, 2); {seen} WHERE id = 1; UPDATE qdrant.ledger SET vector = '[9,9,9,9]' WHERE id = 1")
+    sql("INSERT INTO qdrant.ledger (id) VALUES (3), (7000); DELETE FROM qdrant.ledger WHERE id IN (3, 4, 7000)")
+    sql(f"INSERT INTO qdrant.ledger (id) VALUES (4); {seen} WHERE id = 4")
+    state = "SELECT id, payload -> 'seen', vector FROM qdrant.ledger WHERE id IN (1, 2, 3, 4, 7000) ORDER BY id"
+    wanted = [("1", 2, "[9,9,9,9]"), ("2", 1, "[74,3,35,2]"), ("4", 1, None)]
+    same((sql(state), sql.count("ledger"), other.count("ledger")), (wanted, 5999, 6000))
+    sql("COMMIT")
+    same(other(state), wanted)
+    for last in (f"{seen} WHERE id = 5", "DELETE FROM qdrant.ledger WHERE id = 5", "INSERT INTO qdrant.ledger (id) VALUES (5)"):
+        sql(f"BEGIN; {seen} WHERE id IN (5, 6)")
+        other(f"{seen} WHERE id = 5")
+        sql(f"{last}; {state}")
+        sql.refuses("40001", "COMMIT", "Point 5")
+    same(other("SELECT payload -> 'seen' FROM qdrant.ledger WHERE id IN (5, 6) ORDER BY id"), [(3,), (None,)])
+
+
+def test_statements_and_cursors_do_not_see_later_writes(a):
+    sql = Session(a)
+    sql("BEGIN; INSERT INTO qdrant.ledger (id) VALUES (8000)")
+    sql("DECLARE early CURSOR FOR SELECT id FROM qdrant.ledger WHERE id BETWEEN 8000 AND 9000 ORDER BY id")
+    copies = "INSERT INTO qdrant.ledger (id) SELECT id::bigint + 1 FROM qdrant.ledger WHERE id BETWEEN 8000 AND 9000"
+    same((sql(copies), sql(copies)), (1, 2))
+    sql("DELETE FROM qdrant.ledger WHERE id = 8000")
+    same(sql("FETCH ALL FROM early"), [("8000",)])
+    sql("ROLLBACK")
+
+
+def test_a_statement_by_id_costs_the_same_after_many_writes(a):
+    sql = Session(a)
+    sql("SET work_mem = 64; BEGIN; INSERT INTO qdrant.ledger (id, payload) SELECT generate_series(10000, 59999), '{\"n\": 1}'")
+    same(sql(SEEN.format("qdrant.ledger") + " WHERE id < 5000"), 4499)
+    sql("SAVEPOINT s; DELETE FROM qdrant.ledger WHERE id >= 20000; TABLE qdrant.ledger LIMIT 1; ROLLBACK TO s")
+    for one in (10, 5000, 10000):
+        statement = SEEN.format("qdrant.ledger") + f" WHERE id = {one}"
+        same((sql.counter("Requests", statement), sql.counter("Rows Fetched", statement)), (int(one < 10000),) * 2)
+    groups = "SELECT payload ->> 'seen', count(*) FROM qdrant.ledger GROUP BY 1 ORDER BY 1"
+    wanted = [("1", 4494), ("2", 4), ("3", 2), ("4", 1), (None, 51498)]
+    same((sql(groups), sql.count("ledger")), (wanted, 55999), "too many ids to send")
+    sql("ROLLBACK")
+
+
+def test_for_update_fails_the_commit_if_the_point_has_changed(a, b):
+    sql, other = Session(a), Session(b)
+    sql("CREATE TEMP TABLE receipts ()")
+    lock, seen = "BEGIN; SELECT FROM qdrant.ledger WHERE id = 20 FOR UPDATE", SEEN.format("qdrant.ledger")
+    for write in (f"{seen} WHERE id = 20", f"{seen} WHERE id = 21", "INSERT INTO receipts SELECT"):
+        sql(lock)
+        other(f"{seen} WHERE id = 20")
+        sql(write)
+        sql.refuses("40001", "COMMIT", "point 20")
+        sql(f"{lock}; {write}; COMMIT")
+    same(sql("SELECT payload -> 'seen', (SELECT count(*) FROM receipts) FROM qdrant.ledger WHERE id = 20"), [(4, 1)])
+    for rest in ("", "ROLLBACK TO s; INSERT INTO receipts SELECT;"):
+        sql(lock.replace(";", "; SAVEPOINT s;"))
+        other(f"{seen} WHERE id = 20")
+        sql(f"{rest} COMMIT")
+
+
+def test_do_nothing_keeps_stored_and_pending_points(a, b):
+    sql, other = Session(a), Session(b)
+    insert = """INSERT INTO qdrant_remote.ledger (id, payload) SELECT unnest(ARRAY[{}]), '{{"new": {}}}' ON CONFLICT {}"""
+    sql("BEGIN; DELETE FROM qdrant.ledger WHERE id = 31")
+    same(sql(insert.format("30, 31, 8000, 8000, 8001", 1, "DO NOTHING RETURNING id")), [("31",), ("8000",), ("8001",)])
+    other(insert.format("8001", 2, "DO NOTHING"))
+    sql("COMMIT")
+    same(other("SELECT payload -> 'new' FROM qdrant.ledger WHERE id IN (30, 31, 8000, 8001) ORDER BY id"), [(None,), (1,), (1,), (2,)])
+    sql(f"BEGIN; {insert.format(8002, 1, 'DO NOTHING')}; {SEEN.format('qdrant.ledger')} WHERE id = 8002")
+    other(insert.format(8002, 2, "DO NOTHING"))
+    sql.refuses("40001", "COMMIT", "8002")
+    sql.refuses("0A000", insert.format(30, 1, "(id) DO UPDATE SET payload = excluded.payload"), "plain INSERT")
+
+
+def test_own_writes_keep_shard_keys_apart(a, b):
+    sql = Session(a)
+    sql.create("rooms", vectors=DOT, sharding_method="custom")
+    for key, peer in (("x", a), (1, b)):
+        a.put("/collections/rooms/shards", {"shard_key": key, "placement": [peer.id]})
+    sql("""INSERT INTO qdrant.rooms (id, shard_key) SELECT i, k FROM generate_series(1, 3) i, jsonb_array_elements('["x", 1]') k""")
+    sql("BEGIN; SELECT FROM qdrant.rooms WHERE id = 3 FOR SHARE")
+    for _ in range(2):
+        sql(SEEN.format("qdrant.rooms") + " WHERE id = 1 AND shard_key = '1'")
+    sql("""INSERT INTO qdrant.rooms (id, shard_key) VALUES (2, '"x"'), (4, '1')""")
+    sql("""DELETE FROM qdrant.rooms WHERE id = 2 AND shard_key = '"x"'""")
+    for _ in range(2):
+        groups = sql("SELECT shard_key, count(*), sum(payload['seen']::int) FROM qdrant.rooms GROUP BY 1 ORDER BY 1")
+        same(groups, [("x", 2, None), (1, 4, 2)])
+        sql("COMMIT")
