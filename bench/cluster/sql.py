@@ -38,20 +38,13 @@ def cpu_seconds(peers: Sequence[Peer]) -> float:
     return seconds
 
 
-class Bench:
+class Clients:
+    """A session and an HTTP connection to the first peer."""
+
     def __init__(self, peers: Sequence[Peer]) -> None:
         self.peers, self.sql = peers, psycopg.connect(peers[0].conninfo, autocommit=True)
         self.http: http.client.HTTPConnection = peers[0].connect()
         self.headers: dict[str, str] = {}
-        draw = np.random.default_rng(1)
-        centres = draw.normal(size=(100, DIMENSIONS))
-        vectors = centres[draw.integers(100, size=ROWS + QUERIES)] + draw.normal(size=(ROWS + QUERIES, DIMENSIONS))
-        self.vectors, self.queries = vectors[:ROWS].round(5).tolist(), vectors[ROWS:].round(5).tolist()
-        for name in ("docs", "twin"):
-            config = {"vectors": {"size": DIMENSIONS, "distance": "Cosine"}, "shard_number": len(peers)} | INDEXED
-            peers[0].put(f"/collections/{name}", config)
-            self.sql.execute("CALL qdrant_admin.create_index(%s, 'city', 'keyword')", [name])
-        self.sql.execute(f"SET hnsw.ef_search = {EF}")
 
     def rest(self, method: str, path: str, body: object) -> Any:
         self.http.request(method, f"/collections/{path}", json.dumps(body).encode(), self.headers)
@@ -67,6 +60,20 @@ class Bench:
                 seconds[side] += (cpu_seconds(self.peers) - before) * (turn >= 0)
         for side, total in seconds.items():
             record(side, measure, 1000 * total / count, "ms")
+
+
+class Bench(Clients):
+    def __init__(self, peers: Sequence[Peer]) -> None:
+        super().__init__(peers)
+        draw = np.random.default_rng(1)
+        centres = draw.normal(size=(100, DIMENSIONS))
+        vectors = centres[draw.integers(100, size=ROWS + QUERIES)] + draw.normal(size=(ROWS + QUERIES, DIMENSIONS))
+        self.vectors, self.queries = vectors[:ROWS].round(5).tolist(), vectors[ROWS:].round(5).tolist()
+        for name in ("docs", "twin"):
+            config = {"vectors": {"size": DIMENSIONS, "distance": "Cosine"}, "shard_number": len(peers)} | INDEXED
+            peers[0].put(f"/collections/{name}", config)
+            self.sql.execute("CALL qdrant_admin.create_index(%s, 'city', 'keyword')", [name])
+        self.sql.execute(f"SET hnsw.ef_search = {EF}")
 
     def points(self, turn: int) -> list[dict[str, Any]]:
         ids = range(turn * ROWS // TURNS, (turn + 1) * ROWS // TURNS)

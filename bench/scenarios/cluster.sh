@@ -39,6 +39,12 @@ scenario_sql() {
 	measure_nodes sql.py
 }
 
+## reports           three peers: filters, orders, groups and texts in SQL beside REST, and transactions; 30,000 points
+scenario_reports() {
+	install_requirements bench/cluster
+	measure_nodes reports.py
+}
+
 ## backup            a backup of three peers beside snapshots of the same shards; 50,000 x 768
 scenario_backup() {
 	install_requirements bench/cluster
