@@ -18,9 +18,10 @@ struct HeadlineStyle {
 class Headline {
 public:
 	/* All arguments must outlive it. */
-	Headline(const TextQuery &query, const filter::TextOptions &options, std::string_view text, Arena arena) noexcept;
+	Headline(const TextQuery &query, const filter::TextOptions &options, std::string_view text, Arena arena);
 
-	/* Takes the text in the parts that take_step() gives. It keeps the first 100,000 matches. */
+	/* Takes the text in the parts that take_step() gives. It keeps the first 100,000 matches of words, and the first
+	 * 16 of each phrase. */
 	void add(std::string_view step);
 	/* The result lies in the arena. 54000 if it would exceed 256 MB. */
 	Result<std::string_view> finish(const HeadlineStyle &style);
@@ -28,14 +29,30 @@ public:
 private:
 	struct Mark {
 		size_t begin, end; /* in bytes */
-		uint32_t term;     /* the number of terms, if only a prefix matches */
+		uint32_t term;     /* the number of terms for any other word, and more for a whole phrase */
 	};
 	struct Range {
 		size_t begin, end;
 	};
 
+	struct Sought {
+		bool has_stopwords;
+		uint32_t occurrences;
+	};
+	/* A ring that is as long as the longest phrase. */
+	struct RecentWords {
+		ArenaVector<Range> ring;
+		size_t count = 0;
+
+		void add(Range word) { ring[count++ % ring.size()] = word; }
+		Range back(uint32_t distance) const { return ring[(count - 1 - distance) % ring.size()]; }
+	};
+
 	void add_token(std::string_view token);
-	void list_prefixes(const Condition &condition);
+	void add_to_phrases(std::string_view step);
+	void mark_phrase(uint32_t phrase, uint32_t words);
+	void list_patterns(const Condition &condition);
+	bool is_phrase(const Mark &mark) const { return mark.term > query_->terms.size(); }
 	Range best_marks(size_t characters) const;
 	Range widened(Range core, size_t characters) const;
 
@@ -45,6 +62,9 @@ private:
 	Arena arena_;
 	ArenaVector<std::string_view> prefixes_;
 	ArenaVector<Mark> marks_;
+	PhraseFinder phrases_;
+	ArenaVector<Sought> sought_; /* for each of phrases_ */
+	RecentWords words_, tokens_; /* with and without stopwords */
 };
 
 } /* namespace vecext::bm25 */

@@ -10,6 +10,8 @@
  * A document may have several fields. A token then counts as often as its field's weight says, in n and in
  * `length` (Robertson, Zaragoza and Taylor, 2004).
  *
+ * A term may have variants, such as corrections or synonyms. Only the best of a term and its variants adds to a score.
+ *
  * Texts are UTF-8. Nothing here has a destructor. Functions may throw std::bad_alloc.
  */
 #pragma once
@@ -19,6 +21,7 @@
 #include <string_view>
 
 #include "vecext/bm25.h"
+#include "vecext/phrases.h"
 #include "vecext/postings/condition.h"
 #include "vecext/postings/text.h"
 #include "vecext/postings/words.h"
@@ -29,6 +32,8 @@ inline constexpr size_t kMaxQueryBytes = size_t{1} << 20;
 inline constexpr uint32_t kMaxQueryTerms = 16'000;
 /* Phrases and prefixes together. Each takes a step for each token of a text. */
 inline constexpr uint32_t kMaxQueryPatterns = 256;
+/* Conditions of the kind kText, which take several such steps. */
+inline constexpr uint32_t kMaxQueryTexts = 64;
 inline constexpr uint32_t kMaxFields = 32, kMaxFieldWeight = 100;
 
 using postings::Condition;
@@ -48,6 +53,7 @@ Result<FieldWeights> parse_weights(std::string_view json, Arena arena);
 struct WeightedToken {
 	std::string_view token;
 	double idf;
+	std::string_view variant_of = {}; /* empty, or a term that is no variant itself */
 };
 
 /* All that a score and a match depend on, except the text. */
@@ -63,6 +69,9 @@ struct TextQuery {
 /* What a document must meet to match. It points into the query. */
 Condition condition_of(const TextQuery &query, Arena arena);
 
+/* False if a text that has only stopwords may meet the condition. An index cannot find those. */
+bool needs_tokens(const Condition &condition) noexcept;
+
 /* The distinct tokens of a query, each with an idf of 1. 54000 beyond the limits above. */
 Result<std::span<WeightedToken>> cut_query(const filter::TextOptions &options, std::string_view text, Arena arena);
 
@@ -70,11 +79,11 @@ Result<std::span<WeightedToken>> cut_query(const filter::TextOptions &options, s
 Status check_coefficients(double k, double b) noexcept;
 
 /* Sets each idf and avg_len. `frequencies` has one df for each term. */
-void apply_statistics(postings::TextTotals totals, const uint64_t *frequencies, TextQuery *query) noexcept;
+void apply_statistics(postings::TextTotals totals, const uint64_t *frequencies, TextQuery *query);
 
 /* The form is {"terms": {"fox": 0.69}, "k": 1.2, "b": 0.75, "avg_len": 3.25, "parameters": {}}, and only
  * "terms" is required. The result points into `json` and the arena. Its parameters are not checked.
- * It may also have "weights" and "match" (src/core/bm25/condition_json.h). Errors are 22023 and 54000. */
+ * It may also have "weights", "variants": {"fox": ["fix"]} and "match" (src/core/bm25/condition_json.h). Errors are 22023 and 54000. */
 Result<TextQuery> parse_query(std::string_view json, Arena arena);
 std::string_view print_query(const TextQuery &query, Arena arena);
 
@@ -109,7 +118,7 @@ private:
 	uint32_t common_count_ = 0, length_ = 0;
 };
 
-/* Tests one document after another. It allocates only when it is made. The arguments must outlive it. */
+/* Tests one document after another. It uses the arena only when it is made. The arguments must outlive it. */
 class TextMatcher {
 public:
 	TextMatcher(const TextQuery &query, const filter::TextOptions &options, Arena arena);
@@ -125,8 +134,6 @@ private:
 	struct Leaf {
 		const Condition *condition;
 		uint32_t node;
-		const uint32_t *fallback; /* of a phrase: the failure table of Knuth, Morris and Pratt */
-		uint32_t matched;         /* of a phrase: its tokens that end the text so far */
 	};
 	/* The condition in preorder. */
 	struct Node {
@@ -136,18 +143,20 @@ private:
 		uint64_t text;  /* the last one that had this leaf */
 	};
 
-	void compile(const Condition &condition, bool is_enough, Arena arena);
+	void compile(const Condition &condition, bool is_enough);
 	void add_word(std::string_view token) noexcept;
-	void advance_phrases(std::string_view token) noexcept;
-	void note(const Leaf &leaf) noexcept;
+	void add_to_phrases(std::string_view step);
+	void note(uint32_t node) noexcept;
 	bool holds(uint32_t node) const noexcept;
 
 	const filter::TextOptions *options_;
 	ArenaVector<Node> nodes_;
-	ArenaVector<Leaf> tokens_, prefixes_, phrases_;
+	ArenaVector<Leaf> tokens_, prefixes_;
+	PhraseFinder phrases_; /* it names each by its node */
 	uint64_t text_ = 1;
 	uint32_t found_words_ = 0, found_phrases_ = 0; /* leaves of this text */
 	bool is_plain_;                                /* each leaf is enough */
+	bool needs_token_ = true;
 	bool has_token_ = false, is_found_ = false;
 };
 

@@ -1,79 +1,109 @@
 /*
- * websearch.h: turns what people type into a textquery. docs/sql/text-search.md has the syntax.
+ * websearch.h: turns what people type into a textquery. docs/sql/search-box.md has the syntax.
  *
- * The caller reads an index between the steps:
+ * The caller reads tables and an index between the steps:
  *   1. parse() the text.
- *   2. For each of open_words(), find the tokens that pass its filter(), and choose() among them.
- *   3. finish() the query, and count the documents of its terms.
- *   4. apply_statistics() and then weigh().
+ *   2. If there are synonyms, add_synonyms() for each row that has one of synonym_keys().
+ *   3. For each of open_words(), find the tokens that pass its filter(). Repeat that until choose() is content.
+ *   4. finish() the query, and count the documents of its terms.
+ *   5. apply_statistics() and then weigh().
  *
- * Nothing here has a destructor. Functions may throw std::bad_alloc.
+ * Nothing here has a destructor. Functions may throw std::bad_alloc, except those of a filter.
  */
 #pragma once
 
 #include "vecext/textquery.h"
+#include "vecext/typos.h"
 
 namespace vecext::bm25 {
+
+/* A prefix or a word stands for at most so many other tokens in a score. It can have as many synonyms. */
+inline constexpr uint32_t kMostVariants = 32;
 
 struct WebOptions {
 	bool all_words = false, typos = false;
 };
 
-/* A prefix, or a token that may be mistyped. */
+/* A prefix, or a word that may be mistyped. */
 struct OpenWord {
-	enum Kind : uint8_t { kToken, kPrefix, kExcludedPrefix };
+	std::string_view typed, token;     /* the token of a prefix is that of the same letters as a whole word, if any */
+	Typos *typos = nullptr;            /* null for a prefix */
+	std::string_view inflections = {}; /* of a prefix, as in its filter */
 
-	Kind kind;
-	std::string_view typed;
-	Condition *alternatives;           /* of the kind kAny */
-	std::string_view inflections = {}; /* as in the filter */
+	/* choose() sets the rest. */
 	std::span<const Condition> variants = {};
+	std::span<const Condition> stems = {}; /* those of a prefix's words that do not begin with it */
+	bool is_indexed = true;                /* the token is */
 
-	/* It points to this object. */
 	postings::WordFilter filter() const;
 };
 
-/* Whether few enough characters were added, dropped, replaced or swapped: one from 4 characters on, two from 8.
- * It is false if the typed word allows no typo. */
-bool is_typo_of(std::string_view typed, std::string_view token) noexcept;
+/* One row of a table. The second list is found by the first, but finds nothing itself. */
+struct SynonymRow {
+	std::span<const std::string_view> words, also_finds;
+};
 
 class WebQuery {
 public:
 	WebQuery(const filter::TextOptions &tokens, WebOptions options, Arena arena) noexcept;
 
-	/* Takes any text. The only error is 54000, beyond the limits of textquery.h. */
+	/* Takes any text, which must outlive the query. The only error is 54000, beyond the limits of textquery.h. */
 	Status parse(std::string_view text);
+
+	/* Tokens for the terms of a query. They come from the first 64 words. */
+	std::span<WeightedToken> synonym_keys();
+	/* It copies what it needs. The order of the rows has no effect. */
+	void add_synonyms(const SynonymRow &row, Arena scratch);
+
 	std::span<OpenWord> open_words() { return {open_.begin(), open_.size()}; }
-	/* Keeps the most frequent tokens. */
-	void choose(OpenWord &word, postings::WordSet &found);
-	/* Sets the terms and the condition. */
-	void finish(TextQuery *query);
+	/* Keeps the most frequent tokens. False if the word has a new filter to be tried. */
+	bool choose(OpenWord &word, postings::WordSet &found);
+
+	/* Sets the terms and the condition. Errors are as for parse(). */
+	Status finish(TextQuery *query);
 	/* Makes variants count less than what was typed. */
-	void weigh(TextQuery *query) const;
+	void weigh(TextQuery *query);
 
 private:
-	struct Item;
-	using Conditions = ArenaVector<Condition>;
+	class Builder;
 
-	static Item take_item(std::string_view *text);
-	void add_item(const Item &item, Conditions &group);
-	void add_phrase(std::string_view text, Conditions &group);
-	void add_prefix(const Item &item, Conditions &group);
-	void add_words(std::string_view text, Conditions &group);
-	void add_terms(const Conditions &tokens);
-	Condition open(OpenWord word, std::span<const Condition> alternatives);
-	void add_stems(const OpenWord &word, postings::WordSet &found);
-	Conditions cut(const filter::TextOptions &options, std::string_view text, filter::TextSide side);
-	Conditions new_list() const;
+	struct Item {
+		std::string_view text; /* without quotes and an excluding minus, but with a prefix's star */
+		bool is_excluded, is_quoted, is_prefix;
+		bool follows_or, precedes_or;
+	};
+	/* A word of an item that can have synonyms. */
+	struct KeyWord {
+		WrittenWord word;
+		uint32_t item;
+	};
+	struct Synonym {
+		uint32_t first_item, items;
+		std::string_view text;
+	};
+	/* Each side may have several tokens. The rarest one stands for them. */
+	struct Variant {
+		std::span<const Condition> typed, found;
+	};
+
+	void read_items(std::string_view text);
+	void add_synonyms_of(uint32_t first_word, uint32_t words, const SynonymRow &row, size_t entry);
+	void sort_synonyms();
+	Status build();
 
 	const filter::TextOptions *tokens_;
 	WebOptions options_;
 	Arena arena_;
-	ArenaVector<WeightedToken> typed_;
+	ArenaVector<Item> items_;
+	ArenaVector<KeyWord> key_words_;
+	ArenaVector<Synonym> synonyms_;
 	ArenaVector<OpenWord> open_;
+	bool has_only_stopwords_ = false, has_several_words_ = false;
+
+	/* build() sets these. */
+	ArenaVector<WeightedToken> typed_;
+	ArenaVector<Variant> variants_;
 	const Condition *match_ = nullptr;
-	uint32_t cut_tokens_ = 0, patterns_ = 0;
-	size_t cut_bytes_ = 0;
 };
 
 } /* namespace vecext::bm25 */

@@ -77,7 +77,8 @@ CREATE OPERATOR CLASS text_bm25_ops DEFAULT FOR TYPE text USING inverted AS
 	FUNCTION 1 inverted_text_traits(internal),
 	FUNCTION 2 inverted_text_options(internal);
 
-CREATE OPERATOR CLASS text_array_bm25_ops DEFAULT FOR TYPE text[] USING inverted AS
+-- A class for text[] would refuse varchar[]. A build refuses all other arrays.
+CREATE OPERATOR CLASS text_array_bm25_ops DEFAULT FOR TYPE anyarray USING inverted AS
 	OPERATOR 1 <#> (text[], textquery) FOR ORDER BY float_ops,
 	FUNCTION 1 inverted_text_array_traits(internal),
 	FUNCTION 2 inverted_text_options(internal);

@@ -27,3 +27,22 @@ ALTER OPERATOR FAMILY sparsevec_ip_ops USING inverted ADD OPERATOR 2 && (sparsev
 ALTER OPERATOR FAMILY sparsevec_cosine_ops USING inverted ADD OPERATOR 2 && (sparsevec, sparsevec);
 ALTER OPERATOR FAMILY text_bm25_ops USING inverted ADD OPERATOR 2 @@ (text, textquery);
 ALTER OPERATOR FAMILY text_array_bm25_ops USING inverted ADD OPERATOR 2 @@ (text[], textquery);
+
+-- ARRAY[title, body] has this type if title is a varchar. A cast to text[] would hide the index.
+CREATE FUNCTION textquery_negative_score(varchar[], textquery) RETURNS double precision
+	AS 'MODULE_PATHNAME', 'vecext_text_array_negative_bm25' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 200;
+CREATE FUNCTION textquery_overlaps(varchar[], textquery) RETURNS boolean
+	AS 'MODULE_PATHNAME', 'vecext_text_array_overlaps' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 200;
+
+CREATE OPERATOR <#> (LEFTARG = varchar[], RIGHTARG = textquery, FUNCTION = textquery_negative_score);
+CREATE OPERATOR @@ (LEFTARG = varchar[], RIGHTARG = textquery, FUNCTION = textquery_overlaps,
+	RESTRICT = inverted_overlap_sel, JOIN = inverted_overlap_joinsel);
+COMMENT ON OPERATOR <#> (varchar[], textquery) IS 'negative BM25 score of the best element';
+COMMENT ON OPERATOR @@ (varchar[], textquery) IS 'some element matches the query';
+
+-- A session that began before the update from 0.3.0 still looks for the functions of text[].
+ALTER OPERATOR FAMILY text_array_bm25_ops USING inverted ADD
+	OPERATOR 1 <#> (varchar[], textquery) FOR ORDER BY float_ops,
+	OPERATOR 2 @@ (varchar[], textquery),
+	FUNCTION 1 (text[], text[]) inverted_text_array_traits(internal),
+	FUNCTION 2 (text[], text[]) inverted_text_options(internal);

@@ -277,7 +277,7 @@ IndexBuildResult *inverted_build(Relation heap, Relation index, IndexInfo *index
 	if (index_info->ii_ExclusionOps != nullptr)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("access method \"inverted\" does not support exclusion constraints")));
-	check_field_weights(index);
+	check_text_fields(index);
 	pages::place_at_commit(pages::placement_of(index));
 	auto *result = static_cast<IndexBuildResult *>(palloc0(sizeof(IndexBuildResult)));
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted build", ALLOCSET_DEFAULT_SIZES);

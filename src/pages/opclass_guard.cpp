@@ -126,7 +126,7 @@ void require_sound_opclass(Relation index, const char *method)
 	CatCList *operators = SearchSysCacheList1(AMOPSTRATEGY, ObjectIdGetDatum(family));
 	for (int i = 0; i < operators->n_members; i++) {
 		const auto *member = reinterpret_cast<Form_pg_amop>(GETSTRUCT(&operators->members[i]->tuple));
-		if (IsBinaryCoercible(type, member->amoplefttype))
+		if (type == ANYARRAYOID || IsBinaryCoercible(type, member->amoplefttype))
 			require_operator(model, member->amopopr, member->amopstrategy, member->amopsortfamily);
 	}
 	ReleaseCatCacheList(operators);
@@ -139,7 +139,10 @@ void require_sound_members(Oid family, Oid, List *operators, List *functions)
 	ListCell *cell;
 	foreach (cell, list_concat_copy(operators, functions)) {
 		const auto *member = static_cast<const OpFamilyMember *>(lfirst(cell));
-		const ModelClass model = model_of(get_opfamily_proc(family, member->lefttype, member->lefttype, kTraitsNumber));
+		Oid traits = get_opfamily_proc(family, member->lefttype, member->lefttype, kTraitsNumber);
+		if (!OidIsValid(traits) && type_is_array(member->lefttype))
+			traits = get_opfamily_proc(family, ANYARRAYOID, ANYARRAYOID, kTraitsNumber);
+		const ModelClass model = model_of(traits);
 		if (!OidIsValid(model.family))
 			continue; /* then no index was built */
 		if (!member->is_func)

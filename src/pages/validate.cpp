@@ -73,10 +73,11 @@ bool check_completeness(CatCList *operators, CatCList *functions, Oid type, cons
 	ListCell *cell;
 	foreach (cell, identify_opfamily_groups(operators, functions)) {
 		const auto *group = static_cast<const OpFamilyOpFuncGroup *>(lfirst(cell));
-		if (group->lefttype != type)
+		if (group->lefttype != type && !(type == ANYARRAYOID && type_is_array(group->lefttype)))
 			continue;
 		has_operator |= (group->operatorset & uint64{1} << kDistanceStrategy) != 0;
-		has_function |= group->righttype == type && (group->functionset & uint64{1} << kTraitsProc) != 0;
+		has_function |=
+			group->lefttype == type && group->righttype == type && (group->functionset & uint64{1} << kTraitsProc) != 0;
 	}
 	if (has_operator && has_function)
 		return true;

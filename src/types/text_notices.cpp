@@ -11,7 +11,7 @@ namespace vecext::types {
 
 namespace {
 
-constexpr char kVersionHint[] = R"(Add "tokenizer_version": 2 to the parameters, for both texts and queries.)";
+constexpr char kVersionHint[] = R"(Add "tokenizer_version": 3 to the parameters, for both texts and queries.)";
 
 } /* namespace */
 

@@ -136,8 +136,9 @@ TextMatch TextRanker::compare(Datum datum, TextForm form)
 bool TextRanker::matches(Datum datum, TextForm form)
 {
 	if (matcher_ == nullptr) {
-		const Arena arena = pg::context_arena(GetMemoryChunkContext(this));
-		matcher_ = new (arena.allocate<bm25::TextMatcher>(1)) bm25::TextMatcher(query_, options_, arena);
+		const Arena arena = pg::throwing_arena(GetMemoryChunkContext(this));
+		run_in_core(
+			[&] { matcher_ = new (arena.allocate<bm25::TextMatcher>(1)) bm25::TextMatcher(query_, options_, arena); });
 	}
 	bool is_found = false;
 	const auto add = [&](std::string_view text, uint32) {

@@ -48,6 +48,15 @@ template <class T, class Make> T made_by_core(Make make)
 	return value;
 }
 
+/* `work` may throw. */
+template <class Work> void run_in_core(Work work)
+{
+	pg::raise_if_error(pg::guarded([&] {
+		work();
+		return Status::ok();
+	}));
+}
+
 /* Calls add(UTF-8, weight) for each text that is not NULL, and end() after each document. It leaves garbage
  * in the current memory context. */
 template <class Add, class End>

@@ -134,7 +134,7 @@ VECEXT_FUNCTION(vecext_text_corpus_final)
 {
 	const auto *corpus = reinterpret_cast<const TextCorpus *>(PG_GETARG_POINTER(0));
 	bm25::TextQuery query = textquery_from(corpus->kept.query);
-	bm25::apply_statistics(corpus->totals, corpus->frequencies, &query);
+	run_in_core([&] { bm25::apply_statistics(corpus->totals, corpus->frequencies, &query); });
 	return textquery_datum(query);
 }
 
@@ -148,7 +148,10 @@ VECEXT_FUNCTION(vecext_textquery_headline)
 	const bm25::HeadlineStyle style = {PG_GETARG_UINT32(2), text_at(3), text_at(4), text_at(5), PG_GETARG_BOOL(6)};
 	const TextRanker &ranker = ranker_of_call(fcinfo);
 	const std::string_view document = text_at(0);
-	bm25::Headline headline(ranker.query(), ranker.options(), document, pg::throwing_arena(CurrentMemoryContext));
+	bm25::Headline &headline = *made_by_core<bm25::Headline *>([&](Arena arena) {
+		return new (arena.allocate<bm25::Headline>(1))
+			bm25::Headline(ranker.query(), ranker.options(), document, arena);
+	});
 	in_steps(document, ranker.options(), [&](std::string_view step) {
 		headline.add(step);
 		return Status::ok();

@@ -28,7 +28,11 @@ constexpr std::string_view kParameters[] = {
 	R"({"tokenizer": "whitespace"})",
 	R"({"tokenizer": "multilingual"})",
 	R"({"tokenizer_version": 2, "language": "chinese"})",
-	R"({"tokenizer_version": 2, "language": "spanish", "ascii_folding": true})"};
+	R"({"tokenizer_version": 2, "language": "spanish", "ascii_folding": true})",
+	R"({"tokenizer_version": 3, "language": "english"})",
+	R"({"tokenizer_version": 3, "language": "french", "min_token_len": 3})",
+	R"({"tokenizer_version": 3, "language": "english", "tokenizer": "code"})",
+	R"({"tokenizer_version": 3, "language": "english", "tokenizer": "prefix"})"};
 
 bool is_whole_utf8(std::string_view text)
 {
@@ -45,16 +49,24 @@ std::string_view take_line(std::string_view *input)
 	return is_whole_utf8(line) ? line : "";
 }
 
-bm25::TextQuery read_typed(bm25::WebQuery web, std::string_view typed, Corpus &corpus, Arena arena)
+bm25::TextQuery read_typed(bm25::WebQuery web, std::string_view typed, std::string_view text, Corpus &corpus,
+						   Arena arena)
 {
 	require(web.parse(typed).is_ok(), "any line is a query");
-	for (bm25::OpenWord &word : web.open_words()) {
-		WordSet found(arena);
-		require(find_words(arena, corpus.store, corpus.segments[0], word.filter(), &found).is_ok(), "words are found");
-		web.choose(word, found);
-	}
+	/* The synonyms come from the input too: the typed line's halves and the start of the text. */
+	const size_t blank = std::min(typed.find(' '), typed.size());
+	const std::string_view entries[] = {typed.substr(0, blank), typed.substr(blank), text.substr(0, text.find(','))};
+	if (!web.synonym_keys().empty() && text.find(',') != std::string_view::npos)
+		web.add_synonyms({entries, {}}, arena);
+	for (bm25::OpenWord &word : web.open_words())
+		for (bool is_closed = false; !is_closed;) {
+			WordSet found(arena);
+			require(find_words(arena, corpus.store, corpus.segments[0], word.filter(), &found).is_ok(),
+					"words are found");
+			is_closed = web.choose(word, found);
+		}
 	bm25::TextQuery query;
-	web.finish(&query);
+	require(web.finish(&query).is_ok(), "its variants fit too");
 	web.weigh(&query);
 	const std::string_view printed = bm25::print_query(query, arena);
 	const Result<bm25::TextQuery> again = bm25::parse_query(printed, arena);
@@ -104,7 +116,8 @@ void search_one_text(uint8_t options, std::string_view input, Arena arena)
 {
 	const std::string_view typed = take_line(&input), text = take_line(&input);
 	filter::TextOptions tokens;
-	require(bm25::read_parameters(kParameters[options % 8], arena, &tokens).is_ok(), "the parameters are valid");
+	require(bm25::read_parameters(kParameters[options >= 0xe0 ? 8 + options % 4 : options % 8], arena, &tokens).is_ok(),
+			"the parameters are valid");
 	compare_tokens(tokens, text);
 	bm25::TextVector counts(tokens, arena, bm25::Pairs::kStored);
 	VectorView vector{};
@@ -118,14 +131,19 @@ void search_one_text(uint8_t options, std::string_view input, Arena arena)
 	require(verifies(corpus), "a built segment is sound");
 
 	const bm25::TextQuery query =
-		read_typed({tokens, {(options & 8) != 0, (options & 16) != 0}, arena}, typed, corpus, arena);
+		read_typed({tokens, {(options & 8) != 0, (options & 16) != 0}, arena}, typed, text, corpus, arena);
 	const Condition condition = bm25::with_pairs(bm25::condition_of(query, arena), arena);
 	bm25::TextMatcher matcher(query, tokens, arena);
 	matcher.add(text);
 	const Verdict wrong = matcher.matches() ? Verdict::kNo : Verdict::kYes;
-	require(verdict_of_segment(corpus, condition) != wrong, "a segment agrees with the operator");
-	require(judge(condition, vector, counts.words()) != wrong && judge(condition, vector, "") != wrong,
-			"so does a pending row");
+	if (bm25::needs_tokens(condition)) {
+		require(verdict_of_segment(corpus, condition) != wrong, "a segment agrees with the operator");
+		require(judge(condition, vector, counts.words()) != wrong && judge(condition, vector, "") != wrong,
+				"so does a pending row");
+	}
+	bm25::TextScorer scorer(query, tokens, arena);
+	scorer.add(text);
+	require(scorer.scoring().bound(vector) >= scorer.score(), "an index bounds the score");
 	check_headline({query, tokens, text, arena}, text, 1 + options / 32 * 9);
 
 	FuzzedDataProvider rest(reinterpret_cast<const uint8_t *>(input.data()), input.size());

@@ -37,6 +37,8 @@ runs docs/sql/text-search.md 15
 hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/sql/text-search.md")
 is "$(sql -d text_search "$hybrid" | cut -d '|' -f 1 | xargs)" "2 3 1" "the hybrid search ranks the best match first"
 is "$(sql -d text_search "SET enable_seqscan = off; EXPLAIN $hybrid" | grep -c 'Vector Search')" 2 "and can use both indexes"
+runs docs/sql/search-box.md 10
+is "$(sql -d search_box "$(sed -n '/^SELECT id FROM notes, /,/;/p' "$repo/docs/sql/search-box.md")" | xargs)" "3 2" "a synonym ranks second"
 runs docs/sql/search-page.md 12
 # page_query BEGINNING: that statement of the page.
 page_query() { awk -v start="$1" 'index($0, start) == 1 { shown = 1 } shown { print } /;$/ { shown = 0 }' "$repo/docs/sql/search-page.md"; }

@@ -10,7 +10,8 @@
  * text_code.h).
  *
  * That is version 1, which is Qdrant's. Version 2 splits `word`, `multilingual` and `prefix` as in
- * text_scripts.h. It normalizes words, knows Turkish capitals, and stems before it folds.
+ * text_scripts.h. It normalizes words, knows Turkish capitals, and stems before it folds. Version 3 adds
+ * the rules of text_spaced.h.
  *
  * Functions that cut text may throw std::bad_alloc.
  */
@@ -66,6 +67,8 @@ struct TokenVisitor {
 	std::string_view *source = nullptr;
 	/* If set, it holds the token that a stem would be without the stemmer. It is empty for other tokens. */
 	std::string_view *unstemmed = nullptr;
+	/* If set, stopwords and words of the wrong length are visited too, and it is true for these. */
+	bool *is_dropped = nullptr;
 
 	bool operator()(std::string_view token, std::string_view origin) const
 	{

@@ -10,12 +10,13 @@
 namespace vecext::postings {
 
 struct Condition {
-	/* kKey is for vectors and pairs. A phrase has its tokens as parts, and for an index also their pairs. kNot has one. */
-	enum Kind : uint8_t { kKey, kToken, kPrefix, kPhrase, kAll, kAny, kNot };
+	/* kKey is for vectors and pairs. A phrase has its tokens as parts, and for an index also their pairs. kNot has one.
+	 * kText asks for words as they are written (vecext/phrases.h), which no index knows. */
+	enum Kind : uint8_t { kKey, kToken, kPrefix, kPhrase, kText, kAll, kAny, kNot };
 
 	Kind kind;
 	uint32_t key = 0;           /* of kKey and kToken */
-	std::string_view word = {}; /* of kToken and kPrefix */
+	std::string_view word = {}; /* of kToken, kPrefix and kText */
 	const Condition *first = nullptr;
 	uint32_t count = 0;
 

@@ -53,11 +53,13 @@ struct TextTerm {
 	uint32_t key;
 	float weight; /* idf (k + 1); positive */
 	std::string_view token = {};
+	bool is_variant = false; /* it belongs to the group of the term before it */
 };
 
-/* A score is the sum of term_score() over the terms that a text has, added in their order. */
+/* Each group of terms gives the greatest term_score() among those that a text has. A score is the sum of these, added
+ * in their order. Most groups have one term. */
 struct TextScoring {
-	std::span<const TextTerm> terms; /* by descending weight; keys may repeat */
+	std::span<const TextTerm> terms; /* by the descending weight of the groups' first terms; keys may repeat */
 	float base, slope;               /* k (1 - b), and k b / avg_len */
 
 	float norm(uint32_t length) const { return base + slope * static_cast<float>(length); }

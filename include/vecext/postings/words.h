@@ -80,6 +80,8 @@ struct WordFilter {
 	const void *context;
 	/* Empty, or kInflectionMark and the prefix. Then the stem of a word with the prefix passes too. */
 	std::string_view inflections = {};
+	/* If set, only the stems of the words that it accepts do. */
+	bool (*accept_inflected)(const void *context, std::string_view word) = nullptr;
 
 	/* Counts the token of a spelling once, if it passes. */
 	void collect(std::string_view spelling, WordSet *found) const;

@@ -12,7 +12,12 @@ namespace vecext::bm25 {
 namespace {
 
 /* By Condition::Kind. */
-constexpr std::string_view kMatchNames[] = {"", "", "prefix", "phrase", "all", "any", "not"};
+constexpr std::string_view kMatchNames[] = {"", "", "prefix", "phrase", "text", "all", "any", "not"};
+
+bool has_word(Condition::Kind kind)
+{
+	return kind == Condition::kPrefix || kind == Condition::kText;
+}
 
 class MatchReader {
 public:
@@ -37,7 +42,10 @@ public:
 			return refuse(value);
 		if (condition->kind <= Condition::kPhrase && ++patterns_ > kMaxQueryPatterns)
 			return too_many_patterns();
-		if (condition->kind != Condition::kPrefix)
+		if (condition->kind == Condition::kText && ++texts_ > kMaxQueryTexts)
+			return Status::error(ErrorKind::kLimitExceeded, "\"match\" of a text query cannot have more than %u texts",
+								 kMaxQueryTexts);
+		if (!has_word(condition->kind))
 			return read_parts(operand, depth, condition);
 		condition->word = operand.text();
 		return Status::ok();
@@ -54,7 +62,7 @@ private:
 
 	static bool fits(Condition::Kind kind, const filter::JsonValue &operand)
 	{
-		if (kind == Condition::kPrefix || kind == Condition::kNot)
+		if (has_word(kind) || kind == Condition::kNot)
 			return kind == Condition::kNot || is_word(operand);
 		const auto is_other = [](const filter::JsonValue &part) { return !is_word(part); };
 		return operand.kind() == filter::JsonKind::kArray && operand.size() > 0 &&
@@ -65,8 +73,9 @@ private:
 	{
 		return Status::error(ErrorKind::kInvalidParameter, "\"match\" of a text query cannot have %s",
 							 excerpt_of(value.source()).c_str())
-			.hint("A condition is a token, or an object with one of prefix, phrase, all, any and not. None may be "
-				  "empty.");
+			.hint(
+				"A condition is a token, or an object with one of prefix, phrase, text, all, any and not. None may be "
+				"empty.");
 	}
 
 	Status read_parts(const filter::JsonValue &operand, int depth, Condition *condition)
@@ -82,7 +91,7 @@ private:
 	}
 
 	Arena arena_;
-	uint32_t nodes_ = 0, patterns_ = 0;
+	uint32_t nodes_ = 0, patterns_ = 0, texts_ = 0;
 };
 
 } /* namespace */
@@ -100,10 +109,10 @@ void append_match(std::string &json, const Condition &condition)
 		return append_string(json, condition.word);
 	if (condition.kind == Condition::kAny && condition.count == 1)
 		return append_match(json, *condition.first);
-	const bool is_list = condition.kind != Condition::kPrefix && condition.kind != Condition::kNot;
+	const bool is_list = !has_word(condition.kind) && condition.kind != Condition::kNot;
 	append_string(json += '{', kMatchNames[condition.kind]);
 	json += is_list ? ": [" : ": ";
-	if (condition.kind == Condition::kPrefix)
+	if (has_word(condition.kind))
 		append_string(json, condition.word);
 	for (const Condition &part : condition.parts())
 		append_match(json += &part == condition.first ? "" : ", ", part);

@@ -4,24 +4,27 @@
 #include <algorithm>
 
 #include "core/bm25/tokens.h"
+#include "core/bm25/written_words.h"
 #include "vecext/textquery.h"
 
 namespace vecext::bm25 {
 
 namespace {
 
-/* For each length of a matched part, the longest shorter one to go on with. */
-const uint32_t *phrase_fallbacks(std::span<const Condition> tokens, Arena arena)
+bool requires_a_token(const Condition &condition)
 {
-	auto *fallback = arena.allocate<uint32_t>(tokens.size() + 1);
-	fallback[0] = fallback[1] = 0;
-	for (uint32_t i = 1, matched = 0; i < tokens.size(); i++) {
-		while (matched > 0 && tokens[i].word != tokens[matched].word)
-			matched = fallback[matched];
-		matched += tokens[i].word == tokens[matched].word ? 1 : 0;
-		fallback[i + 1] = matched;
-	}
-	return fallback;
+	if (condition.kind == Condition::kAll)
+		return std::ranges::any_of(condition.parts(), requires_a_token);
+	if (condition.kind == Condition::kAny)
+		return std::ranges::all_of(condition.parts(), requires_a_token);
+	return condition.kind != Condition::kNot && condition.kind != Condition::kText;
+}
+
+/* Whether a kText can help to meet the condition, with no token required beside it. */
+bool has_lone_text(const Condition &condition)
+{
+	return condition.kind == Condition::kText || (condition.kind != Condition::kNot && !requires_a_token(condition) &&
+												  std::ranges::any_of(condition.parts(), has_lone_text));
 }
 
 constexpr auto kWordOfLeaf = [](const auto &leaf) { return leaf.condition->word; };
@@ -37,27 +40,34 @@ Condition condition_of(const TextQuery &query, Arena arena)
 	return {.kind = Condition::kAny, .first = tokens, .count = static_cast<uint32_t>(query.terms.size())};
 }
 
+bool needs_tokens(const Condition &condition) noexcept
+{
+	return !has_lone_text(condition);
+}
+
 TextMatcher::TextMatcher(const TextQuery &query, const filter::TextOptions &options, Arena arena)
-	: options_(&options), is_plain_(query.match == nullptr)
+	: options_(&options), phrases_(options, arena), is_plain_(query.match == nullptr)
 {
 	nodes_.init(arena, 0);
-	for (ArenaVector<Leaf> *leaves : {&tokens_, &prefixes_, &phrases_})
-		leaves->init(arena, 0);
-	compile(*kept_in(arena, condition_of(query, arena)), true, arena);
+	tokens_.init(arena, 0);
+	prefixes_.init(arena, 0);
+	const Condition *condition = kept_in(arena, condition_of(query, arena));
+	needs_token_ = needs_tokens(*condition);
+	compile(*condition, true);
 	std::ranges::sort(tokens_, is_shorter_or_less, kWordOfLeaf);
 }
 
-void TextMatcher::compile(const Condition &condition, bool is_enough, Arena arena)
+void TextMatcher::compile(const Condition &condition, bool is_enough)
 {
 	const uint32_t node = nodes_.size();
 	nodes_.push_back({condition.kind, is_enough, 0, 0});
-	if (condition.kind == Condition::kPhrase)
-		phrases_.push_back({&condition, node, phrase_fallbacks(condition.parts(), arena), 0});
+	if (condition.kind == Condition::kPhrase || condition.kind == Condition::kText)
+		phrases_.add(condition, node);
 	else if (condition.kind == Condition::kToken || condition.kind == Condition::kPrefix)
-		(condition.kind == Condition::kToken ? tokens_ : prefixes_).push_back({&condition, node, nullptr, 0});
+		(condition.kind == Condition::kToken ? tokens_ : prefixes_).push_back({&condition, node});
 	else
 		for (const Condition &part : condition.parts())
-			compile(part, is_enough && condition.kind == Condition::kAny, arena);
+			compile(part, is_enough && condition.kind == Condition::kAny);
 	nodes_[node].end = nodes_.size();
 }
 
@@ -71,25 +81,38 @@ void TextMatcher::begin_text() noexcept
 
 void TextMatcher::begin_field() noexcept
 {
-	for (Leaf &phrase : phrases_)
-		phrase.matched = 0;
+	phrases_.restart();
 }
 
 void TextMatcher::add(std::string_view step)
 {
-	const auto needs_phrases = [this] { return !is_found_ && found_phrases_ < phrases_.size(); };
 	const auto needs_words = [this] {
 		return !is_found_ && (!has_token_ || found_words_ < tokens_.size() + prefixes_.size());
 	};
-	if (needs_phrases())
-		for_each_token(*options_, step, filter::TextSide::kPhrase, [&](std::string_view token) {
-			advance_phrases(token);
-			return needs_phrases();
-		});
+	if (!is_found_ && found_phrases_ < phrases_.size() && phrases_.may_find_in(step))
+		add_to_phrases(step);
 	if (needs_words())
 		for_each_token(*options_, step, filter::TextSide::kDocument, [&](std::string_view token) {
 			add_word(token);
 			return needs_words();
+		});
+}
+
+void TextMatcher::add_to_phrases(std::string_view step)
+{
+	const auto found = [this](uint32_t node, uint32_t) { note(node); };
+	const auto needs_more = [this] { return !is_found_ && found_phrases_ < phrases_.size(); };
+	if (phrases_.needs_words())
+		for_each_written_word(*options_, step, phrases_.needs_whole_words(), [&](const WrittenWord &word) {
+			has_token_ = has_token_ || !word.is_dropped;
+			phrases_.advance(word, found);
+			return needs_more();
+		});
+	else
+		for_each_token(*options_, step, filter::TextSide::kPhrase, [&](std::string_view token) {
+			has_token_ = true;
+			phrases_.advance(token, found);
+			return needs_more();
 		});
 }
 
@@ -98,37 +121,23 @@ void TextMatcher::add_word(std::string_view token) noexcept
 	has_token_ = true;
 	const Leaf *leaf = std::ranges::lower_bound(tokens_, token, is_shorter_or_less, kWordOfLeaf);
 	for (; leaf != tokens_.end() && leaf->condition->word == token && nodes_[leaf->node].text != text_; leaf++)
-		note(*leaf);
+		note(leaf->node);
 	for (const Leaf &prefix : prefixes_)
 		if (token.starts_with(prefix.condition->word))
-			note(prefix);
+			note(prefix.node);
 }
 
-void TextMatcher::advance_phrases(std::string_view token) noexcept
+void TextMatcher::note(uint32_t node) noexcept
 {
-	has_token_ = true;
-	for (Leaf &phrase : phrases_) {
-		const std::span<const Condition> tokens = phrase.condition->parts();
-		while (phrase.matched > 0 && tokens[phrase.matched].word != token)
-			phrase.matched = phrase.fallback[phrase.matched];
-		if (tokens[phrase.matched].word == token && ++phrase.matched == tokens.size()) {
-			note(phrase);
-			phrase.matched = 0;
-		}
-	}
-}
-
-void TextMatcher::note(const Leaf &leaf) noexcept
-{
-	if (nodes_[leaf.node].text != text_)
-		(leaf.condition->kind == Condition::kPhrase ? found_phrases_ : found_words_)++;
-	nodes_[leaf.node].text = text_;
-	is_found_ = is_found_ || nodes_[leaf.node].is_enough;
+	if (nodes_[node].text != text_)
+		(nodes_[node].kind >= Condition::kPhrase ? found_phrases_ : found_words_)++;
+	nodes_[node].text = text_;
+	is_found_ = is_found_ || nodes_[node].is_enough;
 }
 
 bool TextMatcher::matches() const noexcept
 {
-	return is_found_ || (has_token_ && !is_plain_ && holds(0));
+	return is_found_ || ((has_token_ || (!needs_token_ && found_phrases_ > 0)) && !is_plain_ && holds(0));
 }
 
 bool TextMatcher::holds(uint32_t node) const noexcept

@@ -6,7 +6,10 @@
 #include <charconv>
 #include <cmath>
 #include <cstring>
+#include <map>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "core/bm25/condition_json.h"
 #include "core/bm25/tokens.h"
@@ -61,8 +64,31 @@ Status read_terms(const JsonMember &member, Arena arena, TextQuery *query)
 	return Status::ok();
 }
 
+Status read_variants(const JsonMember &member, std::span<WeightedToken> terms)
+{
+	if (member.value.kind() != JsonKind::kObject)
+		return refuse_member(member, "it must be an object of terms and the lists of their variants");
+	for (const JsonMember &group : std::span(member.value.begin_members(), member.value.end_members())) {
+		const auto refuses = [&](const filter::JsonValue &variant) {
+			WeightedToken *term = variant.kind() == JsonKind::kString ? term_of(terms, variant.text()) : nullptr;
+			return term == nullptr || !std::exchange(term->variant_of, group.key).empty();
+		};
+		if (group.key.empty() || group.value.kind() != JsonKind::kArray || group.value.any_element(refuses))
+			return refuse_member(member, "each variant must be a term, and be listed once");
+	}
+	const auto lacks_term = [terms](const WeightedToken &variant) {
+		const WeightedToken *term = term_of(terms, variant.variant_of);
+		return !variant.variant_of.empty() && (term == nullptr || !term->variant_of.empty());
+	};
+	return std::ranges::any_of(terms, lacks_term)
+			   ? refuse_member(member, "each key must be a term that is no variant itself")
+			   : Status::ok();
+}
+
 Status read_query_member(const JsonMember &member, Arena arena, TextQuery *query)
 {
+	if (member.key == "variants") /* it needs the terms */
+		return Status::ok();
 	if (member.key == "terms")
 		return read_terms(member, arena, query);
 	if (member.key == "match")
@@ -83,7 +109,7 @@ Status read_query_member(const JsonMember &member, Arena arena, TextQuery *query
 	if (member.key != "k" && member.key != "b")
 		return Status::error(ErrorKind::kInvalidParameter, "a text query has no member \"%s\"",
 							 excerpt_of(member.key).c_str())
-			.hint("The members are terms, match, k, b, avg_len, weights and parameters.");
+			.hint("The members are terms, variants, match, k, b, avg_len, weights and parameters.");
 	(member.key == "k" ? query->k : query->b) = finite_number(member);
 	return std::isnan(finite_number(member)) ? refuse_member(member, "it must be a finite number") : Status::ok();
 }
@@ -92,6 +118,22 @@ void append_number(std::string &json, double number)
 {
 	char digits[32];
 	json.append(digits, std::to_chars(std::begin(digits), std::end(digits), number).ptr);
+}
+
+void append_variants(std::string &json, std::span<const WeightedToken> terms)
+{
+	std::map<std::string_view, std::string> lists;
+	for (const WeightedToken &term : terms)
+		if (!term.variant_of.empty()) {
+			std::string &list = lists[term.variant_of];
+			append_string(list += list.empty() ? "" : ", ", term.token);
+		}
+	const char *before = R"(, "variants": {)";
+	for (const auto &[term, list] : lists) {
+		append_string(json += std::exchange(before, ", "), term);
+		json.append(": [").append(list).append("]");
+	}
+	json += lists.empty() ? "" : "}";
 }
 
 } /* namespace */
@@ -141,7 +183,7 @@ Status check_coefficients(double k, double b) noexcept
 	return Status::ok();
 }
 
-void apply_statistics(postings::TextTotals totals, const uint64_t *frequencies, TextQuery *query) noexcept
+void apply_statistics(postings::TextTotals totals, const uint64_t *frequencies, TextQuery *query)
 {
 	const auto documents = static_cast<double>(totals.documents);
 	for (size_t i = 0; i < query->terms.size(); i++) {
@@ -149,6 +191,26 @@ void apply_statistics(postings::TextTotals totals, const uint64_t *frequencies, 
 		query->terms[i].idf = std::log1p((documents - frequency + 0.5) / (frequency + 0.5));
 	}
 	query->avg_len = totals.documents > 0 ? std::max(static_cast<double>(totals.tokens) / documents, 1.0) : 0;
+	discount_variants(query->terms);
+}
+
+void discount_variants(std::span<WeightedToken> terms)
+{
+	constexpr double kVariantWeight = 0.5;
+	const auto is_variant = [](const WeightedToken &term) { return !term.variant_of.empty(); };
+	if (std::ranges::none_of(terms, is_variant))
+		return;
+	std::vector<double> least(terms.size());
+	std::ranges::transform(terms, least.begin(), &WeightedToken::idf);
+	const auto least_of = [&](const WeightedToken &variant) -> double & {
+		return least[term_of(terms, variant.variant_of) - terms.data()];
+	};
+	for (const WeightedToken &term : terms)
+		if (is_variant(term))
+			least_of(term) = std::min(least_of(term), term.idf);
+	for (WeightedToken &term : terms)
+		if (is_variant(term))
+			term.idf = kVariantWeight * least_of(term);
 }
 
 Result<TextQuery> parse_query(std::string_view json, Arena arena)
@@ -162,6 +224,9 @@ Result<TextQuery> parse_query(std::string_view json, Arena arena)
 	TextQuery query;
 	for (const JsonMember *member = object->begin_members(); member < object->end_members(); member++)
 		if (Status status = read_query_member(*member, arena, &query); !status.is_ok())
+			return status;
+	if (const filter::JsonValue *variants = object->find("variants"))
+		if (Status status = read_variants({"variants", *variants}, query.terms); !status.is_ok())
 			return status;
 	if (Status status = check_coefficients(query.k, query.b); !status.is_ok())
 		return status;
@@ -177,6 +242,7 @@ std::string_view print_query(const TextQuery &query, Arena arena)
 		append_number(json += ": ", term.idf);
 	}
 	json += '}';
+	append_variants(json, query.terms);
 	if (query.match != nullptr)
 		append_match(json += R"(, "match": )", *query.match);
 	append_number(json += R"(, "k": )", query.k);

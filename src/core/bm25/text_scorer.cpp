@@ -3,6 +3,8 @@
  */
 #include <algorithm>
 #include <numeric>
+#include <tuple>
+#include <utility>
 
 #include "core/bm25/tokens.h"
 #include "vecext/textquery.h"
@@ -34,13 +36,16 @@ TextScorer::TextScorer(const TextQuery &query, const filter::TextOptions &option
 	const double k = std::min(query.k, kGreatestK), b = query.avg_len > 0 ? query.b : 0;
 	const std::span order(common_, terms_.size());
 	std::iota(order.begin(), order.end(), 0);
-	std::ranges::sort(order, [this](uint32_t i, uint32_t j) {
-		return terms_[i].idf != terms_[j].idf ? terms_[i].idf > terms_[j].idf : i < j;
-	});
+	uint32_t *const leaders = counts_; /* not yet in use */
+	for (const uint32_t i : order)
+		leaders[i] = terms_[i].variant_of.empty() ? i : term_of(query.terms, terms_[i].variant_of) - terms_.data();
+	std::ranges::sort(order, {},
+					  [&](uint32_t i) { return std::tuple(-terms_[leaders[i]].idf, leaders[i], leaders[i] != i, i); });
 	auto *weighted = arena.allocate<postings::TextTerm>(terms_.size());
 	for (uint32_t rank = 0; rank < terms_.size(); rank++) {
 		const WeightedToken &term = terms_[order[rank]];
-		weighted[rank] = {token_key(term.token), static_cast<float>(term.idf * (k + 1)), term.token};
+		weighted[rank] = {token_key(term.token), static_cast<float>(term.idf * (k + 1)), term.token,
+						  !term.variant_of.empty()};
 		ranks_[order[rank]] = rank;
 	}
 	scoring_ = {{weighted, terms_.size()},
@@ -81,11 +86,16 @@ float TextScorer::score() noexcept
 {
 	std::sort(common_, common_ + common_count_, [this](uint32_t i, uint32_t j) { return ranks_[i] < ranks_[j]; });
 	const float norm = scoring_.norm(length_);
-	float sum = 0;
-	for (const uint32_t term : common_terms())
-		sum += postings::TextScoring::term_score(scoring_.terms[ranks_[term]].weight, static_cast<float>(counts_[term]),
-												 norm);
-	return sum;
+	float sum = 0, best = 0;
+	std::string_view group;
+	for (const uint32_t term : common_terms()) {
+		const std::string_view leader = terms_[term].variant_of.empty() ? terms_[term].token : terms_[term].variant_of;
+		if (std::exchange(group, leader) != leader)
+			sum += std::exchange(best, 0);
+		const float weight = scoring_.terms[ranks_[term]].weight;
+		best = std::max(best, postings::TextScoring::term_score(weight, static_cast<float>(counts_[term]), norm));
+	}
+	return sum + best;
 }
 
 } /* namespace vecext::bm25 */

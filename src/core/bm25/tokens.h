@@ -42,6 +42,16 @@ inline Condition token_condition(std::string_view token)
 	return {Condition::kToken, token_key(token), token};
 }
 
+/* Null if there is none. The terms are in the order of a TextQuery. */
+inline WeightedToken *term_of(std::span<WeightedToken> terms, std::string_view token)
+{
+	const auto found = std::ranges::lower_bound(terms, token, is_shorter_or_less, &WeightedToken::token);
+	return found != terms.end() && found->token == token ? &*found : nullptr;
+}
+
+/* Gives the variants of each term half the least idf in their group. So a rare one cannot outrank the term itself. */
+void discount_variants(std::span<WeightedToken> terms);
+
 inline Status too_many_tokens()
 {
 	return Status::error(ErrorKind::kLimitExceeded, "a text query cannot have more than %u tokens", kMaxQueryTerms);

@@ -1,240 +1,510 @@
 /*
- * web_syntax.cpp: reads quotes, minus signs, stars and OR. See vecext/websearch.h.
+ * web_syntax.cpp: turns the items of a typed text into a condition. See vecext/websearch.h.
+ *
+ * The first build lists the open words. If the index or the synonyms had anything to add, a second one uses that.
  */
 #include <algorithm>
 
 #include "core/bm25/tokens.h"
+#include "core/bm25/web_items.h"
+#include "core/bm25/written_words.h"
 #include "core/embed/words.h"
-#include "core/filter/letters.h"
+#include "core/filter/text_spaced.h"
 #include "vecext/websearch.h"
 
 namespace vecext::bm25 {
 
 namespace {
 
-/* Each takes a walk over a part of the vocabulary. */
+using Conditions = ArenaVector<Condition>;
+using filter::TextSide;
+
+/* For prefixes, and again for typos. Each takes a walk over a part of the vocabulary. */
 constexpr uint32_t kMostOpenWords = 32;
-/* A token may be cut twice: to score and to match. */
-constexpr uint32_t kMostCutTokens = 2 * kMaxQueryTerms;
+/* Further compounds and synonyms only need their tokens, in any order. */
+constexpr uint32_t kMostImpliedPhrases = 64;
+/* A token may be cut three times: to score, to match, and to be the original of a variant. */
+constexpr uint32_t kMostCutTokens = 3 * kMaxQueryTerms;
 /* The prefixes of a long word take quadratic space. */
 constexpr size_t kMostCutBytes = 16 * kMaxQueryBytes;
 
-bool is_quotation_mark(char32_t c)
-{
-	return std::u32string_view(U"\"“”„«»「」＂").find(c) != std::u32string_view::npos;
-}
-
-template <class Test> bool skip_character(std::string_view *text, Test test)
-{
-	std::string_view rest = *text;
-	if (rest.empty() || !test(take_character(rest)))
-		return false;
-	*text = rest;
-	return true;
-}
-
-template <class Test> std::string_view take_characters(std::string_view *text, Test test)
-{
-	const std::string_view whole = *text;
-	while (skip_character(text, test)) {
-	}
-	return whole.substr(0, whole.size() - text->size());
-}
-
-void add_joined(Condition::Kind kind, const ArenaVector<Condition> &parts, ArenaVector<Condition> &list)
+void add_joined(Condition::Kind kind, const Conditions &parts, Conditions &list)
 {
 	if (!parts.empty())
 		list.push_back(parts.size() == 1 ? parts[0]
 										 : Condition{.kind = kind, .first = parts.begin(), .count = parts.size()});
 }
 
+void add_each(std::span<const Condition> parts, Conditions &list)
+{
+	for (const Condition &part : parts)
+		list.push_back(part);
+}
+
+std::span<const Condition> span_of(const Conditions &list)
+{
+	return {list.begin(), list.size()};
+}
+
+std::span<const std::string_view> stopwords_in(const filter::TextOptions &options)
+{
+	return {options.stopwords, options.n_stopwords};
+}
+
+bool begins_a_stopword(const filter::TextOptions &options, std::string_view prefix)
+{
+	const auto found = std::ranges::lower_bound(stopwords_in(options), prefix);
+	return found != stopwords_in(options).end() && found->starts_with(prefix);
+}
+
+/* Of the one that has this word, or else the word's own start. */
+const char *start_of_compound(const filter::TextOptions &options, std::string_view text, const char *word)
+{
+	std::string_view compound = find_compound(options, text);
+	while (!compound.empty() && compound.data() + compound.size() <= word)
+		compound = find_compound(options, text.substr(compound.data() + compound.size() - text.data()));
+	return compound.empty() ? word : std::min(compound.data(), word);
+}
+
+/* The last word of a prefix is unfinished, so it is no stopword and has no stem. */
+struct Unfinished {
+	std::string word;
+	std::string_view before, source;
+	bool may_be_dropped = false; /* once it is finished */
+
+	Unfinished(const filter::TextOptions &options, std::string_view text)
+	{
+		filter::TextOptions literal = options;
+		literal.stemmer = nullptr;
+		literal.n_stopwords = literal.min_length = 0;
+		std::string_view current;
+		auto keep = [&](std::string_view token) {
+			word = as_prefix(token);
+			source = current;
+			return false;
+		};
+		const auto visit = [](void *context, std::string_view token) {
+			return (*static_cast<decltype(keep) *>(context))(token);
+		};
+		filter::visit_tokens(literal, text, TextSide::kQuery, {visit, &keep, &current});
+		if (word.empty())
+			return;
+		before = {text.data(), source.data()};
+		size_t characters = 0;
+		for (std::string_view rest = word; !rest.empty(); characters++)
+			take_character(rest);
+		may_be_dropped =
+			has_spaced_word(word) && (characters < options.min_length || begins_a_stopword(options, word) ||
+									  (follows_apostrophe() && begins_a_stopword(options, "'" + word)));
+	}
+
+	bool follows_apostrophe() const { return filter::final_apostrophe(before) > 0; }
+};
+
 } /* namespace */
 
-struct WebQuery::Item {
-	std::string_view text;
-	bool is_excluded, is_quoted;
+class WebQuery::Builder {
+public:
+	explicit Builder(WebQuery &query) : query_(query), tokens_(*query.tokens_), arena_(query.arena_) {}
 
-	bool is_strict() const { return is_excluded || is_quoted; }
-	bool is_prefix() const { return !is_quoted && text.ends_with('*'); }
+	Status build();
+	/* Whether something that is not excluded needs a token, and whether something has lost a stopword. */
+	bool needs_a_token = false, lost_a_word = false;
+
+private:
+	Status check_limits() const;
+	uint32_t add_with_synonyms(uint32_t first, Conditions &group);
+	void add_item(const Item &item, Conditions &group);
+	void add_unquoted(const Item &item, Conditions &parts);
+	void add_compound(const Item &item, std::string_view text, Conditions &parts);
+	void add_words(const Item &item, std::string_view text, Conditions &parts);
+	void add_stopwords(std::string_view text, Conditions &parts);
+	void add_corrections(const Item &item, const OpenWord &word, Conditions &parts);
+	void add_phrase(std::string_view text, Conditions &group);
+	void add_implied_phrase(std::string_view text, Conditions &group);
+	void add_prefix(const Item &item, Conditions &group);
+	void add_completions(const Item &item, const Unfinished &last, Conditions &any);
+	void add_text(std::string_view text, Conditions &group);
+	void add_variants(std::string_view token, std::span<const Condition> variants);
+	bool loses_something(std::string_view text) const;
+	bool has_mistyped_word(std::string_view text);
+	const OpenWord *open(OpenWord word, bool is_prefix);
+	template <class Use> void for_each_word(std::string_view text, TextSide side, Use use);
+	Conditions cut(std::string_view text, TextSide side);
+	Conditions new_list() const;
+	bool needs_all(const Item &item) const { return query_.options_.all_words || item.is_excluded; }
+
+	WebQuery &query_;
+	const filter::TextOptions &tokens_;
+	Arena arena_;
+	uint32_t cut_tokens_ = 0, patterns_ = 0, texts_ = 0;
+	uint32_t opened_prefixes_ = 0, opened_words_ = 0;
+	size_t cut_bytes_ = 0;
 };
 
 WebQuery::WebQuery(const filter::TextOptions &tokens, WebOptions options, Arena arena) noexcept
 	: tokens_(&tokens), options_(options), arena_(arena)
 {
-	typed_.init(arena, 0);
+	items_.init(arena, 0);
+	key_words_.init(arena, 0);
+	synonyms_.init(arena, 0);
 	open_.init(arena, 0);
+	typed_.init(arena, 0);
+	variants_.init(arena, 0);
 }
 
-/* A group is one item, or several with OR between them. */
+/* Someone who types only stopwords means them, as in "the who". */
 Status WebQuery::parse(std::string_view text)
 {
 	if (text.size() > kMaxQueryBytes)
 		return too_many_bytes(text.size());
+	read_items(text);
+	Builder builder(*this);
+	const Status status = builder.build();
+	has_only_stopwords_ = !builder.needs_a_token && builder.lost_a_word;
+	has_several_words_ = typed_.size() > 1;
+	return status;
+}
+
+Status WebQuery::build()
+{
+	return Builder(*this).build();
+}
+
+/* A group is one item, or several with OR between them. */
+Status WebQuery::Builder::build()
+{
+	query_.typed_.clear();
+	query_.variants_.clear();
 	Conditions required = new_list(), optional = new_list(), group = new_list();
-	bool is_strict = true, is_wanted = false, continues = false, requires_words = false;
-	const auto end_group = [&] {
-		add_joined(Condition::kAny, group, is_strict || options_.all_words ? required : optional);
+	bool is_strict = true, is_wanted = false, requires_words = false;
+	for (uint32_t i = 0; i < query_.items_.size();) {
+		const Item &item = query_.items_[i];
+		const uint32_t before = group.size();
+		i += add_with_synonyms(i, group);
+		if (Status status = check_limits(); !status.is_ok())
+			return status;
+		is_strict = is_strict && (group.size() == before || item.is_quoted || item.is_excluded);
+		is_wanted = is_wanted || (group.size() > before && !item.is_excluded);
+		if (query_.items_[i - 1].precedes_or)
+			continue;
+		add_joined(Condition::kAny, group, is_strict || query_.options_.all_words ? required : optional);
 		requires_words = requires_words || (is_strict && is_wanted);
 		group = new_list();
 		is_strict = true;
 		is_wanted = false;
-	};
-	while (!text.empty()) {
-		const Item item = take_item(&text);
-		const bool is_or = item.text == "OR" && !item.is_strict();
-		if (!is_or && !continues)
-			end_group();
-		continues = is_or;
-		const uint32_t before = group.size();
-		if (!is_or)
-			add_item(item, group);
-		if (group.size() > before) {
-			is_strict = is_strict && item.is_strict();
-			is_wanted = is_wanted || !item.is_excluded;
-		}
-		if (cut_tokens_ > kMostCutTokens || typed_.size() > kMaxQueryTerms)
-			return too_many_tokens();
-		if (cut_bytes_ > kMostCutBytes || patterns_ > kMaxQueryPatterns)
-			return cut_bytes_ > kMostCutBytes ? too_many_bytes(cut_bytes_) : too_many_patterns();
 	}
-	end_group();
 	if (!requires_words)
 		add_joined(Condition::kAny, optional, required);
 	add_joined(Condition::kAll, required, group);
-	match_ = group.begin();
+	query_.match_ = group.begin();
 	return Status::ok();
 }
 
-/* Two minus signs begin the option of a command, which people search for. */
-WebQuery::Item WebQuery::take_item(std::string_view *text)
+Status WebQuery::Builder::check_limits() const
 {
-	Item item = {};
-	take_characters(text, filter::is_space);
-	item.is_excluded = take_characters(text, [](char32_t c) { return c == '-'; }).size() == 1;
-	item.is_quoted = skip_character(text, is_quotation_mark);
-	item.text = take_characters(
-		text, [&](char32_t c) { return !is_quotation_mark(c) && (item.is_quoted || !filter::is_space(c)); });
-	if (item.is_quoted)
-		skip_character(text, is_quotation_mark);
-	return item;
+	if (cut_tokens_ > kMostCutTokens || query_.typed_.size() > kMaxQueryTerms)
+		return too_many_tokens();
+	if (cut_bytes_ > kMostCutBytes)
+		return too_many_bytes(cut_bytes_);
+	return patterns_ > kMaxQueryPatterns ? too_many_patterns() : Status::ok();
 }
 
-void WebQuery::add_item(const Item &item, Conditions &group)
+/* Returns the number of items that it took. If these demand nothing, their synonyms only add to the score. */
+uint32_t WebQuery::Builder::add_with_synonyms(uint32_t first, Conditions &group)
 {
-	const uint32_t before = group.size();
-	const std::string_view text =
-		item.is_prefix() ? item.text.substr(0, item.text.find_last_not_of('*') + 1) : item.text;
-	if (item.is_prefix())
-		add_prefix({text, item.is_excluded, false}, group);
+	const auto synonyms = std::ranges::equal_range(query_.synonyms_, first, {}, &Synonym::first_item);
+	if (synonyms.empty()) {
+		add_item(query_.items_[first], group);
+		return 1;
+	}
+	const uint32_t items = synonyms.front().items, typed_before = query_.typed_.size();
+	Conditions own = new_list(), any = new_list(), typed = new_list();
+	for (uint32_t i = first; i < first + items; i++)
+		add_item(query_.items_[i], own);
+	for (uint32_t i = typed_before; i < query_.typed_.size(); i++)
+		typed.push_back(token_condition(query_.typed_[i].token));
+	add_joined(query_.options_.all_words ? Condition::kAll : Condition::kAny, own, any);
+	for (const Synonym &synonym : synonyms) {
+		const Conditions found = cut(synonym.text, TextSide::kQueryForms);
+		if (found.empty() || typed.empty())
+			continue;
+		query_.variants_.push_back({span_of(typed), span_of(found)});
+		if (!own.empty())
+			add_implied_phrase(synonym.text, any);
+	}
+	add_joined(Condition::kAny, any, group);
+	return items;
+}
+
+void WebQuery::Builder::add_item(const Item &item, Conditions &group)
+{
+	const bool needed_a_token = needs_a_token, had_lost_a_word = lost_a_word;
+	Conditions parts = new_list();
+	if (item.is_prefix)
+		add_prefix(item, parts);
 	else if (item.is_quoted)
-		add_phrase(text, group);
-	else if (item.is_excluded)
-		add_joined(Condition::kAll, cut(*tokens_, text, filter::TextSide::kQuery), group);
+		add_phrase(item.text, parts);
 	else
-		return add_words(text, group);
-	if (!item.is_excluded)
-		add_terms(cut(*tokens_, text, filter::TextSide::kQueryForms));
-	else if (group.size() > before)
+		add_unquoted(item, parts);
+	add_joined(needs_all(item) ? Condition::kAll : Condition::kAny, parts, group);
+	if (!item.is_excluded) {
+		const std::string_view text =
+			item.text.substr(0, item.is_prefix ? item.text.find_last_not_of('*') + 1 : item.text.size());
+		for (const Condition &token : cut(text, TextSide::kQueryForms))
+			query_.typed_.push_back({token.word, 1});
+		needs_a_token = needs_a_token || (item.is_quoted && !parts.empty());
+		return;
+	}
+	needs_a_token = needed_a_token;
+	lost_a_word = had_lost_a_word;
+	if (!parts.empty())
 		group.back() = {.kind = Condition::kNot, .first = kept_in(arena_, group.back()), .count = 1};
 }
 
-/* A phrase of Chinese is a row of characters. Their pairs leave an index far fewer candidates. */
-void WebQuery::add_phrase(std::string_view text, Conditions &group)
+void WebQuery::Builder::add_unquoted(const Item &item, Conditions &parts)
 {
-	const Conditions tokens = cut(*tokens_, text, filter::TextSide::kPhrase);
+	for (std::string_view rest = item.text; !rest.empty() && check_limits().is_ok();) {
+		const std::string_view compound = find_compound(tokens_, rest);
+		add_words(item, {rest.data(), compound.data()}, parts);
+		if (!compound.empty())
+			add_compound(item, compound, parts);
+		rest.remove_prefix(compound.data() + compound.size() - rest.data());
+	}
+}
+
+/* Among other alternatives, hyphenated words are only words. A compound of stopwords cannot be an alternative, or the
+ * index would be of no use. */
+void WebQuery::Builder::add_compound(const Item &item, std::string_view text, Conditions &parts)
+{
+	const bool has_token = !for_each_token(tokens_, text, TextSide::kQuery, [](std::string_view) { return false; });
+	needs_a_token = needs_a_token || has_token;
+	lost_a_word = lost_a_word || !has_token;
+	const bool is_one_of_many = !needs_all(item) && query_.items_.size() > 1;
+	if (!item.is_excluded && is_hyphenated(text) &&
+		(is_one_of_many || (query_.options_.typos && has_mistyped_word(text))))
+		add_words(item, text, parts);
+	else if (has_token || needs_all(item) || query_.has_only_stopwords_)
+		add_implied_phrase(text, parts);
+}
+
+bool WebQuery::Builder::has_mistyped_word(std::string_view text)
+{
+	bool is_found = false;
+	for_each_word(text, TextSide::kQuery, [&](std::string_view token, std::string_view whole) {
+		const OpenWord *word = open({whole, token}, false);
+		is_found = is_found || (word != nullptr && !word->is_indexed && !word->variants.empty());
+	});
+	return is_found;
+}
+
+void WebQuery::Builder::add_words(const Item &item, std::string_view text, Conditions &parts)
+{
+	const uint32_t before = parts.size();
+	const bool has_typos = query_.options_.typos && !item.is_excluded;
+	const TextSide side = needs_all(item) ? TextSide::kQuery : TextSide::kQueryForms;
+	for_each_word(text, side, [&](std::string_view token, std::string_view whole) {
+		if (const OpenWord *word = has_typos ? open({whole, token}, false) : nullptr)
+			add_corrections(item, *word, parts);
+		else
+			parts.push_back(token_condition(token));
+	});
+	if (parts.size() > before)
+		needs_a_token = true;
+	else if (!item.is_excluded)
+		add_stopwords(text, parts);
+}
+
+void WebQuery::Builder::add_stopwords(std::string_view text, Conditions &parts)
+{
+	if (needs_a_token || tokens_.tokenizer == filter::Tokenizer::kPrefix || !has_spaced_word(text))
+		return;
+	lost_a_word = true;
+	if (query_.has_only_stopwords_)
+		add_text(text, parts);
+}
+
+/* A mistyped stopword must not make all results vanish. Beside other words, the texts are asked for it. */
+void WebQuery::Builder::add_corrections(const Item &item, const OpenWord &word, Conditions &parts)
+{
+	Conditions any = new_list();
+	any.push_back(token_condition(word.token));
+	add_each(word.variants, any);
+	add_variants(word.token, word.variants);
+	if (!word.is_indexed && query_.options_.all_words && query_.has_several_words_ && !item.follows_or &&
+		!item.precedes_or)
+		for (const std::string_view stopword : stopwords_in(tokens_))
+			if (word.typos->is_near(stopword))
+				add_text(stopword, any);
+	add_joined(Condition::kAny, any, parts);
+}
+
+/* A phrase of Chinese is a row of characters. Their pairs leave an index far fewer candidates. */
+void WebQuery::Builder::add_phrase(std::string_view text, Conditions &group)
+{
+	const Conditions tokens = cut(text, TextSide::kPhrase);
 	Conditions all = new_list();
-	if (tokens_->version > 1 && tokens_->tokenizer != filter::Tokenizer::kPrefix) {
+	if (tokens_.version > 1 && tokens_.tokenizer != filter::Tokenizer::kPrefix) {
 		const Condition *next = tokens.begin();
-		for (const Condition &token : cut(*tokens_, text, filter::TextSide::kDocument))
+		for (const Condition &token : cut(text, TextSide::kDocument))
 			if (next != tokens.end() && token.word == next->word)
 				next++;
-			else if (next != tokens.end() && next != tokens.begin() && tokens_->tokenizer != filter::Tokenizer::kCode &&
+			else if (next != tokens.end() && next != tokens.begin() && tokens_.tokenizer != filter::Tokenizer::kCode &&
 					 token.word == std::string(next[-1].word).append(next->word))
 				all.push_back(token);
 	}
-	if (tokens.size() != 2 || all.empty())
-		add_joined(Condition::kPhrase, tokens, all);
-	patterns_ += tokens.size() > 1 ? 1 : 0;
+	const bool needs_text = texts_ < kMaxQueryTexts && loses_something(text);
+	/* Even for one token, a phrase lets the operator read a text only once. */
+	const bool is_phrase = tokens.size() > 1 || (needs_text && !tokens.empty() && patterns_ < kMostImpliedPhrases);
+	if (!is_phrase)
+		add_each(span_of(tokens), all);
+	else if (tokens.size() != 2 || all.empty())
+		all.push_back({.kind = Condition::kPhrase, .first = tokens.begin(), .count = tokens.size()});
+	patterns_ += is_phrase ? 1 : 0;
+	if (needs_text)
+		add_text(text.substr(0, text.find_last_not_of('*') + 1), all);
 	add_joined(Condition::kAll, all, group);
 }
 
-/* The last word is unfinished, so it is no stopword and has no stem. But it may also be whole already. */
-void WebQuery::add_prefix(const Item &item, Conditions &group)
+void WebQuery::Builder::add_implied_phrase(std::string_view text, Conditions &group)
 {
-	filter::TextOptions literal = *tokens_;
-	literal.stemmer = nullptr;
-	literal.n_stopwords = literal.min_length = 0;
-	struct {
-		std::string token;
-		std::string_view source, current;
-	} last;
-	const auto keep = [](void *context, std::string_view token) {
-		auto *kept = static_cast<decltype(&last)>(context);
-		kept->token = token;
-		kept->source = kept->current;
-		return false;
-	};
-	filter::visit_tokens(literal, item.text, filter::TextSide::kQuery, {keep, &last, &last.current});
-	if (last.token.empty())
-		return;
-	if (constexpr std::string_view kFinalSigma = "ς"; last.token.ends_with(kFinalSigma))
-		last.token.replace(last.token.size() - kFinalSigma.size(), kFinalSigma.size(), "σ");
-	const std::string_view prefix = copy_to(arena_, last.token);
-	Conditions all = cut(*tokens_, {item.text.data(), last.source.data()}, filter::TextSide::kQuery), any = new_list();
-	any.push_back({.kind = Condition::kPrefix, .word = prefix});
-	if (const Conditions whole = cut(*tokens_, last.source, filter::TextSide::kQuery);
-		whole.size() == 1 && !whole[0].word.starts_with(prefix))
-		any.push_back(whole[0]);
-	const bool has_stems = tokens_->stemmer != nullptr;
-	const OpenWord word = {item.is_excluded ? OpenWord::kExcludedPrefix : OpenWord::kPrefix, prefix, nullptr,
-						   has_stems ? copy_to(arena_, postings::kInflectionMark + last.token) : ""};
-	if ((has_stems || !item.is_excluded) && open_.size() < kMostOpenWords)
-		all.push_back(open(word, {any.begin(), any.size()}));
+	if (patterns_ < kMostImpliedPhrases)
+		add_phrase(text, group);
 	else
+		add_joined(Condition::kAll, cut(text, TextSide::kQuery), group);
+}
+
+/* Whether a text with the same tokens in a row can still be a wrong match. */
+bool WebQuery::Builder::loses_something(std::string_view text) const
+{
+	if (tokens_.tokenizer == filter::Tokenizer::kPrefix)
+		return false;
+	const bool drops_words = tokens_.n_stopwords > 0 || tokens_.min_length > 1 || tokens_.max_length != UINT32_MAX;
+	bool loses = false;
+	uint32_t words = 0;
+	for_each_written_word(tokens_, text, false, [&](const WrittenWord &word) {
+		loses = word.is_dropped || word.has_minus || !word.signs.empty() || has_telling_joint(tokens_, word) ||
+				(++words == 2 && drops_words && has_spaced_word(text));
+		return !loses;
+	});
+	return loses;
+}
+
+/* A word that may become a stopword cannot be demanded of the index. Beside other words it is optional. */
+void WebQuery::Builder::add_prefix(const Item &item, Conditions &group)
+{
+	const std::string_view text = item.text.substr(0, item.text.find_last_not_of('*') + 1);
+	const Unfinished last(tokens_, text);
+	if (last.word.empty())
+		return;
+	const bool is_weak = last.may_be_dropped && !item.is_excluded;
+	/* The "won" of "won't" is a token only without its ending. */
+	const bool ends_contraction = is_weak && last.follows_apostrophe() && cut(text, TextSide::kQuery).empty();
+	Conditions all = cut(ends_contraction ? "" : last.before, TextSide::kQuery), any = new_list();
+	add_completions(item, last, any);
+	needs_a_token = needs_a_token || !all.empty() || !is_weak;
+	lost_a_word = lost_a_word || is_weak;
+
+	const char *start = item.is_quoted ? text.data() : start_of_compound(tokens_, text, last.source.data());
+	const bool has_neighbours =
+		start < last.source.data() && tokens_.tokenizer != filter::Tokenizer::kPrefix && has_spaced_word(last.word);
+	const std::string_view as_written = item.text.substr((has_neighbours ? start : last.source.data()) - text.data());
+	const bool is_alternative = !query_.options_.all_words || item.follows_or || item.precedes_or;
+	if (is_weak && all.empty() && (query_.has_only_stopwords_ || item.is_quoted)) {
+		if (has_neighbours)
+			any.clear();
+		add_text(as_written, any);
+		return add_joined(Condition::kAny, any, group);
+	}
+	if (!is_weak || (all.empty() && is_alternative))
 		add_joined(Condition::kAny, any, all);
+	if (has_neighbours && !all.empty())
+		add_text(as_written, all);
 	add_joined(Condition::kAll, all, group);
+}
+
+/* The word may also be whole already. "hunti" is on the way to "hunting", but has passed the stem. */
+void WebQuery::Builder::add_completions(const Item &item, const Unfinished &last, Conditions &any)
+{
+	const std::string_view prefix = copy_to(arena_, last.word);
+	const Conditions whole = cut(last.source, TextSide::kQuery);
+	OpenWord wanted = {prefix, whole.size() == 1 ? whole[0].word : prefix};
+	any.push_back({.kind = Condition::kPrefix, .word = prefix});
 	patterns_++;
+	if (!wanted.token.starts_with(prefix))
+		any.push_back(whole[0]);
+	if (tokens_.stemmer != nullptr)
+		wanted.inflections = copy_to(arena_, postings::kInflectionMark + last.word);
+	if (const OpenWord *word = tokens_.stemmer != nullptr || !item.is_excluded ? open(wanted, true) : nullptr) {
+		add_each(word->stems, any);
+		if (!item.is_excluded)
+			add_variants(word->token, word->variants);
+	}
 }
 
-void WebQuery::add_words(std::string_view text, Conditions &group)
+void WebQuery::Builder::add_text(std::string_view text, Conditions &group)
 {
-	Conditions tokens = cut(*tokens_, text, filter::TextSide::kQueryForms);
-	add_terms(tokens);
-	if (options_.all_words)
-		tokens = cut(*tokens_, text, filter::TextSide::kQuery);
-	for (Condition &token : tokens)
-		if (options_.typos && open_.size() < kMostOpenWords && is_typo_of(token.word, token.word))
-			token = open({OpenWord::kToken, token.word, nullptr}, {kept_in(arena_, token), 1});
-	add_joined(options_.all_words ? Condition::kAll : Condition::kAny, tokens, group);
+	if (texts_ == kMaxQueryTexts)
+		return;
+	texts_++;
+	group.push_back({.kind = Condition::kText, .word = text});
 }
 
-void WebQuery::add_terms(const Conditions &tokens)
+void WebQuery::Builder::add_variants(std::string_view token, std::span<const Condition> variants)
 {
-	for (const Condition &token : tokens)
-		typed_.push_back({token.word, 1});
+	const Condition *typed = variants.empty() ? nullptr : kept_in(arena_, token_condition(token));
+	for (const Condition &variant : variants)
+		query_.variants_.push_back({{typed, 1}, {&variant, 1}});
 }
 
-/* Lists are copied as they grow, so choose() needs a node of its own to replace. */
-Condition WebQuery::open(OpenWord word, std::span<const Condition> alternatives)
+/* Null for a word that allows no typo, and beyond the limits. Repeated words have one too, which bounds the condition. */
+const OpenWord *WebQuery::Builder::open(OpenWord word, bool is_prefix)
 {
-	word.alternatives = new (arena_.allocate<Condition>(1)) Condition{
-		.kind = Condition::kAny, .first = alternatives.data(), .count = static_cast<uint32_t>(alternatives.size())};
-	open_.push_back(word);
-	return {.kind = Condition::kAny, .first = word.alternatives, .count = 1};
+	if (!is_prefix && Typos::allowed_in(word.typed) == 0)
+		return nullptr;
+	if (is_prefix ? ++opened_prefixes_ > kMostOpenWords : ++opened_words_ > 2 * kMostOpenWords)
+		return nullptr;
+	uint32_t like_it = 0;
+	for (const OpenWord &known : query_.open_) {
+		if ((known.typos == nullptr) != is_prefix)
+			continue;
+		if (known.typed == word.typed && known.token == word.token)
+			return &known;
+		like_it++;
+	}
+	if (like_it == kMostOpenWords)
+		return nullptr;
+	word.typed = copy_to(arena_, word.typed);
+	if (!is_prefix)
+		word.typos = new (arena_.allocate<Typos>(1)) Typos(word.typed, word.token, tokens_);
+	query_.open_.push_back(word);
+	return &query_.open_.back();
 }
 
-WebQuery::Conditions WebQuery::cut(const filter::TextOptions &options, std::string_view text, filter::TextSide side)
+/* Calls use(token, the word without stemming). Only the token lasts. */
+template <class Use> void WebQuery::Builder::for_each_word(std::string_view text, TextSide side, Use use)
 {
-	Conditions tokens = new_list();
-	for_each_token(options, text, side, [&](std::string_view token) {
-		tokens.push_back(token_condition(copy_to(arena_, token)));
+	std::string_view unstemmed;
+	const auto add = [&](std::string_view token) {
+		use(copy_to(arena_, token), unstemmed.empty() ? token : unstemmed);
 		cut_bytes_ += token.size();
 		return ++cut_tokens_ <= kMostCutTokens && cut_bytes_ <= kMostCutBytes;
-	});
+	};
+	const bool needs_whole =
+		query_.options_.typos && tokens_.stemmer != nullptr && tokens_.tokenizer != filter::Tokenizer::kPrefix;
+	if (!text.empty())
+		for_each_token(tokens_, text, side, add, needs_whole ? &unstemmed : nullptr);
+}
+
+Conditions WebQuery::Builder::cut(std::string_view text, TextSide side)
+{
+	Conditions tokens = new_list();
+	for_each_word(text, side,
+				  [&](std::string_view token, std::string_view) { tokens.push_back(token_condition(token)); });
 	return tokens;
 }
 
-WebQuery::Conditions WebQuery::new_list() const
+Conditions WebQuery::Builder::new_list() const
 {
 	Conditions list;
 	list.init(arena_, 0);

@@ -1,54 +1,20 @@
 /*
- * web_variants.cpp: the tokens that a prefix or a mistyped word stands for. See vecext/websearch.h.
+ * web_variants.cpp: the terms of a typed query, with the tokens that its words also stand for. See vecext/websearch.h.
  */
 #include <algorithm>
-#include <cmath>
+#include <vector>
 
 #include "core/bm25/tokens.h"
-#include "core/embed/words.h"
 #include "vecext/websearch.h"
 
 namespace vecext::bm25 {
 
 namespace {
 
-constexpr size_t kMostVariants = 32;
-constexpr double kVariantWeight = 0.5;
-
-std::u32string_view decode_word(std::string_view word, char32_t (&characters)[postings::kWholeWordBytes])
-{
-	size_t count = 0;
-	while (!word.empty())
-		characters[count++] = take_character(word);
-	return {characters, count};
-}
-
-bool is_within_edits(std::u32string_view a, std::u32string_view b, size_t edits)
-{
-	if (a.size() > b.size() + edits || b.size() > a.size() + edits)
-		return false;
-	const size_t common = std::ranges::mismatch(a, b).in1 - a.begin();
-	a.remove_prefix(common);
-	b.remove_prefix(common);
-	if (a.empty() || b.empty() || edits == 0)
-		return a.empty() || b.empty();
-	const bool is_swap = a.size() > 1 && b.size() > 1 && a[0] == b[1] && a[1] == b[0];
-	const auto skips = [&](size_t of_a, size_t of_b) {
-		return is_within_edits(a.substr(of_a), b.substr(of_b), edits - 1);
-	};
-	return skips(1, 1) || skips(1, 0) || skips(0, 1) || (is_swap && skips(2, 2));
-}
-
 void keep_distinct_terms(ArenaVector<WeightedToken> &terms)
 {
 	std::ranges::sort(terms, is_shorter_or_less, &WeightedToken::token);
 	terms.resize(static_cast<uint32_t>(std::ranges::unique(terms, {}, &WeightedToken::token).begin() - terms.begin()));
-}
-
-WeightedToken *term_of(std::span<WeightedToken> terms, std::string_view token)
-{
-	const auto found = std::ranges::lower_bound(terms, token, is_shorter_or_less, &WeightedToken::token);
-	return found != terms.end() && found->token == token ? &*found : nullptr;
 }
 
 /* False unless the condition asks for any of some tokens. */
@@ -61,117 +27,124 @@ bool list_alternatives(const Condition &condition, ArenaVector<WeightedToken> &t
 		   (condition.kind == Condition::kAny && std::ranges::all_of(condition.parts(), list));
 }
 
+bool asks_for_any_term(const TextQuery &query, Arena arena)
+{
+	ArenaVector<WeightedToken> alternatives;
+	alternatives.init(arena, 0);
+	if (query.match == nullptr || !list_alternatives(*query.match, alternatives))
+		return false;
+	keep_distinct_terms(alternatives);
+	return std::ranges::equal(query.terms, alternatives, {}, &WeightedToken::token, &WeightedToken::token);
+}
+
 using WordEntry = postings::WordSet::Entry;
 
 /* Where a stemmer strips the beginnings of words, a prefix can stand for most of the vocabulary. */
 constexpr size_t kMostStems = 1000;
 
-std::span<WordEntry> most_frequent(const postings::WordSet &words, std::span<WordEntry> among, size_t count)
+template <class Wanted>
+std::span<const Condition> most_frequent(postings::WordSet &words, size_t count, Arena arena, Wanted wanted)
 {
+	const std::span<WordEntry> all = words.entries();
+	const auto is_wanted = [&](const WordEntry &entry) { return wanted(words.spelling(entry)); };
+	const std::span<WordEntry> among(all.begin(), std::ranges::partition(all, is_wanted).begin());
 	const std::span<WordEntry> best = among.first(std::min(among.size(), count));
 	std::ranges::partial_sort(among, best.end(), [&](const WordEntry &a, const WordEntry &b) {
 		return a.count != b.count ? a.count > b.count : words.spelling(a) < words.spelling(b);
 	});
-	return best;
+	auto *tokens = arena.allocate<Condition>(best.size());
+	std::ranges::transform(
+		best, tokens, [&](const WordEntry &entry) { return token_condition(copy_to(arena, words.spelling(entry))); });
+	return {tokens, best.size()};
+}
+
+/* Null if the limit of terms has left them all out. */
+template <class Wanted>
+WeightedToken *rarest_of(std::span<const Condition> tokens, std::span<WeightedToken> terms, Wanted wanted)
+{
+	WeightedToken *rarest = nullptr;
+	for (const Condition &token : tokens)
+		if (WeightedToken *term = term_of(terms, token.word);
+			term != nullptr && wanted(term) && (rarest == nullptr || term->idf > rarest->idf))
+			rarest = term;
+	return rarest;
 }
 
 } /* namespace */
 
-/* A number that differs in one digit is another number. */
-bool is_typo_of(std::string_view typed, std::string_view token) noexcept
-{
-	constexpr size_t kCharactersPerTypo = 4, kMostTypos = 2;
-	if (std::max(typed.size(), token.size()) > postings::kWholeWordBytes ||
-		std::ranges::any_of(typed, [](char c) { return c >= '0' && c <= '9'; }))
-		return false;
-	char32_t first[postings::kWholeWordBytes], second[postings::kWholeWordBytes];
-	const std::u32string_view characters = decode_word(typed, first);
-	const size_t edits = std::min(characters.size() / kCharactersPerTypo, kMostTypos);
-	return edits > 0 && is_within_edits(characters, decode_word(token, second), edits);
-}
-
-/* People seldom mistype the first character, and trusting it spares most of the vocabulary. */
 postings::WordFilter OpenWord::filter() const
 {
-	if (kind != kToken)
-		return {typed, [](const void *, std::string_view) { return true; }, this, inflections};
-	std::string_view rest = typed;
-	take_character(rest);
-	const auto accept = [](const void *word, std::string_view token) {
-		return is_typo_of(static_cast<const OpenWord *>(word)->typed, token);
-	};
-	return {typed.substr(0, typed.size() - rest.size()), accept, this};
+	if (typos != nullptr)
+		return typos->filter();
+	return {typed, [](const void *, std::string_view) { return true; }, nullptr, inflections};
 }
 
-void WebQuery::choose(OpenWord &word, postings::WordSet &found)
+bool WebQuery::choose(OpenWord &word, postings::WordSet &found)
 {
+	if (word.typos != nullptr) {
+		word.typos->check_memory();
+		if (found.entries().empty() && word.typos->widen())
+			return false;
+	}
+	word.is_indexed = std::ranges::any_of(found.entries(),
+										  [&](const WordEntry &entry) { return found.spelling(entry) == word.token; });
+	word.variants =
+		most_frequent(found, kMostVariants, arena_, [&](std::string_view token) { return token != word.token; });
 	if (!word.inflections.empty())
-		add_stems(word, found);
-	if (word.kind == OpenWord::kExcludedPrefix)
-		return;
-	Conditions variants = new_list();
-	variants.push_back(token_condition(word.typed));
-	for (const WordEntry &entry : most_frequent(found, found.entries(), kMostVariants))
-		if (found.spelling(entry) != word.typed)
-			variants.push_back(token_condition(copy_to(arena_, found.spelling(entry))));
-	word.variants = {variants.begin(), variants.size()};
-	if (word.kind == OpenWord::kToken)
-		*word.alternatives = {.kind = Condition::kAny, .first = variants.begin(), .count = variants.size()};
+		word.stems = most_frequent(found, kMostStems, arena_, [&](std::string_view stem) {
+			return !stem.starts_with(word.typed) && stem != word.token;
+		});
+	return true;
 }
 
-/* "hunti" is on the way to "hunting", but has already passed the stem. */
-void WebQuery::add_stems(const OpenWord &word, postings::WordSet &found)
+Status WebQuery::finish(TextQuery *query)
 {
-	Conditions any = new_list();
-	for (const Condition &known : word.alternatives->parts())
-		any.push_back(known);
-	const auto others = std::ranges::partition(found.entries(), [&](const WordEntry &entry) {
-		const std::string_view stem = found.spelling(entry);
-		return stem.starts_with(word.typed) || stem == word.alternatives->parts().back().word;
-	});
-	for (const WordEntry &entry : most_frequent(found, others, kMostStems))
-		any.push_back(token_condition(copy_to(arena_, found.spelling(entry))));
-	*word.alternatives = {.kind = Condition::kAny, .first = any.begin(), .count = any.size()};
-}
-
-void WebQuery::finish(TextQuery *query)
-{
+	sort_synonyms();
+	if (has_only_stopwords_ || !open_.empty() || !synonyms_.empty())
+		if (Status status = build(); !status.is_ok())
+			return status;
 	keep_distinct_terms(typed_);
-	ArenaVector<WeightedToken> terms, alternatives;
+	ArenaVector<WeightedToken> terms;
 	terms.init(arena_, typed_.size());
-	alternatives.init(arena_, 0);
 	for (const WeightedToken &term : typed_)
 		terms.push_back(term);
-	for (const OpenWord &word : open_)
-		for (const Condition &variant : word.variants)
-			if (terms.size() < kMaxQueryTerms)
-				terms.push_back({variant.word, 1});
+	for (const Variant &variant : variants_)
+		for (const std::span<const Condition> side : {variant.typed, variant.found})
+			for (const Condition &token : side)
+				if (terms.size() < kMaxQueryTerms && term_of({typed_.begin(), typed_.size()}, token.word) == nullptr)
+					terms.push_back({token.word, 1});
 	keep_distinct_terms(terms);
-	const bool is_list = match_ != nullptr && list_alternatives(*match_, alternatives);
-	keep_distinct_terms(alternatives);
-	const bool is_plain =
-		is_list && std::ranges::equal(terms, alternatives, {}, &WeightedToken::token, &WeightedToken::token);
 	query->terms = {terms.begin(), terms.size()};
-	query->match = is_plain ? nullptr : match_;
+	query->match = match_;
+	return Status::ok();
 }
 
-/* A rare variant must not outrank the word itself, so all take the weight of the most frequent one. */
-void WebQuery::weigh(TextQuery *query) const
+/* A token is the variant of the first word that claims it, and of none if it was typed itself. */
+void WebQuery::weigh(TextQuery *query)
 {
-	auto *weights = arena_.allocate<double>(open_.size());
-	for (uint32_t i = 0; i < open_.size(); i++) {
-		weights[i] = HUGE_VAL;
-		for (const Condition &variant : open_[i].variants)
-			if (const WeightedToken *term = term_of(query->terms, variant.word))
-				weights[i] = std::min(weights[i], kVariantWeight * term->idf);
+	const std::span<WeightedToken> terms = query->terms;
+	std::vector<bool> is_typed(variants_.empty() ? 0 : terms.size());
+	for (size_t i = 0; i < is_typed.size(); i++)
+		is_typed[i] = term_of({typed_.begin(), typed_.size()}, terms[i].token) != nullptr;
+	const auto any = [](const WeightedToken *) { return true; };
+	for (const Variant &variant : variants_)
+		if (const WeightedToken *term = rarest_of(variant.typed, terms, any))
+			is_typed[term - terms.data()] = true; /* a prefix may be no token */
+	for (const Variant &variant : variants_) {
+		const WeightedToken *typed = rarest_of(variant.typed, terms, any);
+		WeightedToken *found =
+			rarest_of(variant.found, terms, [&](const WeightedToken *term) { return !is_typed[term - terms.data()]; });
+		if (typed != nullptr && found != nullptr && found->variant_of.empty())
+			found->variant_of = typed->token;
 	}
-	for (uint32_t i = 0; i < open_.size(); i++)
-		for (const Condition &variant : open_[i].variants) {
-			WeightedToken *term = term_of(query->terms, variant.word);
-			if (term != nullptr &&
-				!std::ranges::binary_search(typed_, variant.word, is_shorter_or_less, &WeightedToken::token))
-				term->idf = std::min(term->idf, weights[i]);
-		}
+	size_t kept = 0;
+	for (size_t i = 0; i < terms.size(); i++)
+		if (is_typed.empty() || is_typed[i] || !terms[i].variant_of.empty())
+			terms[kept++] = terms[i];
+	query->terms = terms.first(kept);
+	discount_variants(query->terms);
+	if (asks_for_any_term(*query, arena_))
+		query->match = nullptr;
 }
 
 } /* namespace vecext::bm25 */

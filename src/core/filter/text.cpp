@@ -60,9 +60,9 @@ public:
 			fold_to_ascii(&token_);
 		if (options_.lowercase)
 			to_lower(&token_);
-		if (is_stopword(token_))
-			return false;
 		keep_unstemmed();
+		if (is_stopword(token_))
+			return visit_dropped(token_);
 		if (options_.stemmer)
 			stemmer::stem(options_.stemmer, &token_);
 		return visit_stem(token_);
@@ -76,14 +76,23 @@ public:
 		return push(word);
 	}
 
+	/* For a word that its neighbour makes a stopword. */
+	bool push_dropped(std::string_view word)
+	{
+		token_.assign(word);
+		normalize_word(options_, &token_);
+		keep_unstemmed();
+		return visit_dropped(token_);
+	}
+
 private:
 	/* Stemmers need the accents. A word that is typed without them can have another stem, so that counts too. */
 	bool push_second_version()
 	{
 		normalize_word(options_, &token_);
-		if (is_stopword(token_))
-			return false;
 		keep_unstemmed();
+		if (is_stopword(token_))
+			return visit_dropped(token_);
 		std::string unaccented;
 		if (options_.stemmer && options_.ascii_folding && side_ != TextSide::kQuery && !is_ascii(token_)) {
 			unaccented = token_;
@@ -138,8 +147,23 @@ private:
 	bool visit_token(std::string_view token)
 	{
 		const size_t length = count_characters(token);
-		if (length == 0 || length < options_.min_length || length > options_.max_length)
+		if (length < options_.min_length || length > options_.max_length)
+			return length > 0 && visit_dropped(token);
+		return length > 0 && visit(token);
+	}
+
+	bool visit_dropped(std::string_view token)
+	{
+		if (visitor_.is_dropped == nullptr)
 			return false;
+		*visitor_.is_dropped = true;
+		const bool stops = visit(token);
+		*visitor_.is_dropped = false;
+		return stops;
+	}
+
+	bool visit(std::string_view token)
+	{
 		if (visitor_.unstemmed == nullptr)
 			return visitor_.visit(visitor_.context, token);
 		*visitor_.unstemmed = unstemmed_;
@@ -173,6 +197,11 @@ template <class Separates> bool split(std::string_view text, TokenPipeline *pipe
 bool push_word(void *pipeline, std::string_view word)
 {
 	return static_cast<TokenPipeline *>(pipeline)->push(word);
+}
+
+bool push_dropped_word(void *pipeline, std::string_view word)
+{
+	return static_cast<TokenPipeline *>(pipeline)->push_dropped(word);
 }
 
 /* A joined form unites spellings that differ in case, so it needs lower case. It has no neighbours. */
@@ -230,7 +259,10 @@ bool visit_tokens(const TextOptions &options, std::string_view text, TextSide si
 	const TokenVisitor words = {push_word, &pipeline, visitor.source};
 	if (options.version > 1 && options.tokenizer != Tokenizer::kWhitespace && options.tokenizer != Tokenizer::kCode)
 		/* Callers take each token of kDocumentWords apart with visit_prefixes(), so grams must obey its limits. */
-		return visit_by_script(options, text, side, {words, options.tokenizer == Tokenizer::kPrefix ? words : visitor});
+		return visit_by_script(options, text, side,
+							   {words,
+								options.tokenizer == Tokenizer::kPrefix ? words : visitor,
+								{push_dropped_word, &pipeline, visitor.source}});
 	switch (options.tokenizer) {
 	case Tokenizer::kWhitespace:
 		return split(text, &pipeline, is_space);

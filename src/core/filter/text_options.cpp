@@ -8,6 +8,7 @@
 #include "core/filter/letters.h"
 #include "core/filter/stopwords.h"
 #include "core/filter/text_scripts.h"
+#include "core/filter/text_spaced.h"
 
 namespace vecext::filter {
 
@@ -32,9 +33,10 @@ Status read_tokenizer(const JsonValue &value, Tokenizer *tokenizer)
 
 Status read_version(const JsonValue &value, uint8_t *version)
 {
-	if (value.kind() != JsonKind::kNumber || (value.number().value != 1 && value.number().value != 2))
-		return refuse("tokenizer_version", "the version of a tokenizer is 1 or 2");
-	*version = static_cast<uint8_t>(value.number().value);
+	const double number = value.kind() == JsonKind::kNumber ? value.number().value : 0;
+	if (number != 1 && number != 2 && number != 3)
+		return refuse("tokenizer_version", "the version of a tokenizer is 1, 2 or 3");
+	*version = static_cast<uint8_t>(number);
 	return Status::ok();
 }
 
@@ -125,9 +127,13 @@ private:
 		/* The longer Chinese stopwords include words that people search for, such as "task" and "today". */
 		const size_t longest =
 			options_.version > 1 && list.data() == stopwords_of("zh").data() ? sizeof "的" - 1 : list.npos;
+		const bool knows_contractions = options_.version > 2 && list.data() == stopwords_of("en").data();
 		for (size_t end; (end = list.find_first_of(" \n")) != list.npos; list.remove_prefix(end + 1))
-			if (end > 0 && end <= longest)
+			if (end > 0 && end <= longest && !(knows_contractions && is_english_half(list.substr(0, end))))
 				words_.push_back(list.substr(0, end));
+		if (knows_contractions)
+			for (const std::string_view ending : kEnglishEndings)
+				words_.push_back(ending);
 		return Status::ok();
 	}
 

@@ -10,6 +10,7 @@
 
 #include "core/embed/words.h"
 #include "core/filter/letters.h"
+#include "core/filter/text_spaced.h"
 
 namespace vecext::filter {
 
@@ -239,16 +240,25 @@ private:
 bool visit_by_script(const TextOptions &options, std::string_view text, TextSide side, const ScriptVisitors &visitors)
 {
 	RunCutter cutter(options, side, visitors, text);
+	const std::string_view whole = text;
 	while (!text.empty()) {
 		const char *start = text.data();
 		const Writing writing = writing_of(take_character(text));
 		if (writing == Writing::kNone || writing == Writing::kMark)
 			continue;
 		skip_run(writing, &text);
-		if (cutter.cut(writing, {start, text.data()}))
+		const std::string_view run = {start, text.data()};
+		if (writing == Writing::kSpaced && options.version > 2 ? visit_spaced_run(options, whole, run, visitors)
+															   : cutter.cut(writing, run))
 			return true;
 	}
 	return false;
+}
+
+bool is_of_spaced_word(char32_t character) noexcept
+{
+	const Writing writing = writing_of(character);
+	return writing == Writing::kSpaced || writing == Writing::kMark;
 }
 
 void normalize_word(const TextOptions &options, std::string *word)

@@ -24,12 +24,16 @@
 namespace vecext::filter {
 
 struct ScriptVisitors {
-	TokenVisitor words; /* they still need the later stages */
-	TokenVisitor grams; /* finished tokens */
+	TokenVisitor words;     /* they still need the later stages */
+	TokenVisitor grams;     /* finished tokens */
+	TokenVisitor stopwords; /* the halves of contractions, in version 3 */
 };
 
 /* True when a visitor stopped. May throw std::bad_alloc. */
 bool visit_by_script(const TextOptions &options, std::string_view text, TextSide side, const ScriptVisitors &visitors);
+
+/* Whether the character can be part of a word in a script that puts blanks between its words. */
+bool is_of_spaced_word(char32_t character) noexcept;
 
 /* Brings a word into NFKC, without invisible characters, and into lower case if the options say so. */
 void normalize_word(const TextOptions &options, std::string *word);

@@ -73,6 +73,10 @@ private:
 			return add_prefix(condition.word, doubt, bits);
 		case Condition::kPhrase:
 			return !keeps(doubt) || add_all(condition.parts(), doubt, bits);
+		case Condition::kText:
+			if (keeps(doubt))
+				std::fill_n(bits, words_, kAllBits);
+			return true;
 		case Condition::kAll:
 			/* Beside a phrase nothing is certain, so the vocabulary need not confirm any token. */
 			if (std::ranges::count(condition.parts(), Condition::kPhrase, &Condition::kind) > 0 && !keeps(doubt))
@@ -177,8 +181,8 @@ struct ShareEstimate {
 	{
 		if (!ok)
 			return 0;
-		if (condition.kind == Condition::kPrefix)
-			return of_prefix(condition.word);
+		if (condition.kind == Condition::kPrefix || condition.kind == Condition::kText)
+			return condition.kind == Condition::kText ? 1 : of_prefix(condition.word);
 		if (condition.kind == Condition::kKey || condition.kind == Condition::kToken)
 			return of_keys(&condition.key, 1);
 		double all = 1, none = 1, least = 1;
@@ -265,7 +269,7 @@ Verdict judge(const Condition &condition, VectorView document, std::string_view 
 	if (has_key || condition.kind == Condition::kPrefix)
 		return condition.kind == Condition::kKey ? Verdict::kYes : judge_word(condition, words);
 	const bool needs_all = condition.kind == Condition::kAll || condition.kind == Condition::kPhrase;
-	bool has_doubt = condition.kind == Condition::kPhrase;
+	bool has_doubt = condition.kind == Condition::kPhrase || condition.kind == Condition::kText;
 	for (const Condition &part : condition.parts()) {
 		const Verdict verdict = judge(part, document, words);
 		if (verdict == (needs_all ? Verdict::kNo : Verdict::kYes))

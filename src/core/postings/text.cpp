@@ -2,6 +2,7 @@
 #include "vecext/postings/text.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/postings/text_lengths.h"
 
@@ -32,11 +33,14 @@ float TextScoring::bound(VectorView text) const noexcept
 {
 	const float text_norm = norm(length_of(text));
 	const uint32_t *const end = text.keys + text.count;
-	float score = 0;
-	for (const TextTerm &term : terms)
+	float score = 0, best = 0;
+	for (const TextTerm &term : terms) {
+		if (!term.is_variant)
+			score += std::exchange(best, 0);
 		if (const uint32_t *at = std::lower_bound(text.keys, end, term.key); at != end && *at == term.key)
-			score += term_score(term.weight, greatest_count(text.values[at - text.keys]), text_norm);
-	return score;
+			best = std::max(best, term_score(term.weight, greatest_count(text.values[at - text.keys]), text_norm));
+	}
+	return score + best;
 }
 
 } /* namespace vecext::postings */

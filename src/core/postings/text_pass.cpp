@@ -5,6 +5,7 @@
 #include <bit>
 #include <limits>
 #include <new>
+#include <utility>
 
 #include "core/postings/dictionary.h"
 #include "core/postings/text_lengths.h"
@@ -18,6 +19,7 @@ bool TextPass::open(Arena arena, std::span<SegmentQuery> queries, const TextScor
 	scoring_ = scoring;
 	rounding_ = 1 + static_cast<double>(scoring.terms.size() + 4) * std::numeric_limits<float>::epsilon();
 	candidates_.init(arena, 0);
+	best_.init(arena, 0);
 	lists_ = arena.allocate<SegmentLists>(queries.size());
 	auto *found = arena.allocate<List>(keys.count);
 	for (size_t i = 0; i < queries.size(); i++)
@@ -37,9 +39,11 @@ bool TextPass::find_readings(Arena arena, SegmentQuery &query, VectorView keys, 
 		return false;
 
 	Reading *const first = arena.allocate<Reading>(kLengthKeys + scoring_.terms.size()), *end = first;
-	const auto add = [&end](const List &list, const TextTerm &term) {
+	bool has_group = false; /* the segment may lack its first terms */
+	const auto add = [&](const List &list, const TextTerm &term) {
+		has_group = has_group && term.is_variant;
 		if (list.documents > 0)
-			new (end++) Reading{list, ListCursor(list), term.token, term.weight, 0};
+			new (end++) Reading{list, ListCursor(list), term.token, term.weight, std::exchange(has_group, true), 0};
 	};
 	for (const List &list : digits)
 		add(list, {});
@@ -49,11 +53,14 @@ bool TextPass::find_readings(Arena arena, SegmentQuery &query, VectorView keys, 
 	lists.terms = {first + lists.lengths.size(), end};
 
 	/* A term scores most in a text that has nothing else. */
-	double reach = 0;
+	double reach = 0, best = 0;
 	for (auto term = lists.terms.rbegin(); term != lists.terms.rend(); ++term) {
 		const float count = TextScoring::greatest_count(term->list.greatest);
-		reach += TextScoring::term_score(term->weight, count, scoring_.norm(whole_count(term->list.greatest)));
-		term->reach = reach * rounding_;
+		const float norm = scoring_.norm(whole_count(term->list.greatest));
+		best = std::max<double>(best, TextScoring::term_score(term->weight, count, norm));
+		term->reach = (reach + best) * rounding_;
+		if (!term->is_variant)
+			reach += std::exchange(best, 0);
 	}
 	return true;
 }
@@ -128,11 +135,13 @@ bool TextPass::search_region(size_t heavy_terms)
 	if (!candidates_.empty() && !read_norms())
 		return false;
 	const uint32_t regions = regions_of(source().segment());
-	for (size_t i = 0; i < terms.size() && !candidates_.empty(); i++) {
+	for (size_t i = 0, end = 0; i < terms.size() && !candidates_.empty(); i = end) {
+		for (end = i + 1; end < terms.size() && terms[end].is_variant;)
+			end++;
 		/* Dropping takes a step for each candidate, which does not pay before a short list. */
 		if (i >= heavy_terms && terms[i].list.documents / regions >= candidates_.size() / 8)
 			drop_candidates(terms[i].reach);
-		if (!candidates_.empty() && !add_term(terms[i]))
+		if (!candidates_.empty() && !(end == i + 1 ? add_term(terms[i]) : add_best_term(terms.subspan(i, end - i))))
 			return false;
 	}
 	return offer_candidates();
@@ -287,6 +296,24 @@ bool TextPass::add_term(Reading &reading)
 		const float count = TextScoring::greatest_count(static_cast<float>(stored));
 		candidate.score += TextScoring::term_score(weight, count, candidate.norm);
 	});
+}
+
+bool TextPass::add_best_term(std::span<Reading> group)
+{
+	best_.resize(candidates_.size());
+	std::ranges::fill(best_, 0);
+	for (Reading &reading : group) {
+		const auto keep_best = [this, weight = reading.weight](const Scored &candidate, uint32_t stored) {
+			const float count = TextScoring::greatest_count(static_cast<float>(stored));
+			float &best = best_[static_cast<uint32_t>(&candidate - candidates_.begin())];
+			best = std::max(best, TextScoring::term_score(weight, count, candidate.norm));
+		};
+		if (!match(reading, keep_best))
+			return false;
+	}
+	for (uint32_t i = 0; i < candidates_.size(); i++)
+		candidates_[i].score += best_[i];
+	return true;
 }
 
 bool TextPass::offer_candidates()

@@ -33,7 +33,8 @@ private:
 		ListCursor cursor;
 		std::string_view token;
 		float weight;
-		double reach; /* no document gains more from this term and the later ones */
+		bool is_variant; /* it belongs to the group of the reading before it */
+		double reach;    /* no document gains more from this term and the later ones */
 	};
 	struct SegmentLists {
 		std::span<Reading> lengths, terms;
@@ -62,6 +63,7 @@ private:
 	void rank_candidates();
 	bool read_norms();
 	bool add_term(Reading &reading);
+	bool add_best_term(std::span<Reading> group);
 	template <class Use> bool match(Reading &reading, const Use &use);
 	bool offer_candidates();
 
@@ -79,6 +81,7 @@ private:
 	Batch *batch_ = nullptr;
 	uint32_t segment_ = 0, region_ = 0;
 	ArenaVector<Scored> candidates_; /* the marked documents, in order */
+	ArenaVector<float> best_;        /* of one group, for each candidate */
 	uint64_t marked_ = 0;            /* there are no more marks than this */
 	uint64_t marked_words_[kRegionWords / kWordBits];
 	uint16_t ranks_[kRegionWords]; /* valid only for words with a mark */

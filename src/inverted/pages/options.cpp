@@ -7,8 +7,11 @@
 
 extern "C" {
 #include "access/reloptions.h"
+#include "catalog/pg_type_d.h"
+#include "utils/builtins.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
+#include "utils/varlena.h"
 }
 
 #include "pages/opclass_guard.h"
@@ -32,6 +35,7 @@ struct InvertedOptions {
 	int lists_per_row;
 	double target_recall;
 	bool normalized;
+	int synonyms; /* the offset of a string, or 0 */
 };
 static_assert(offsetof(InvertedOptions, placement) == offsetof(pages::PlacedOptions, placement));
 
@@ -79,6 +83,16 @@ void check_weights_option(const char *json)
 		weights_from(json);
 }
 
+/* The table need not exist yet, because a dump may create it later. */
+void check_synonyms_option(const char *name)
+{
+	List *parts = NIL;
+	if (name != nullptr &&
+		(!SplitIdentifierString(pstrdup(name), '.', &parts) || parts == NIL || list_length(parts) > 2))
+		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
+						errmsg("option synonyms must be the name of a table, not \"%.200s\"", name)));
+}
+
 bool options_fit(const bytea *options, const bm25::TextQuery &query)
 {
 	const std::string_view parameters = parameters_in(options);
@@ -124,12 +138,14 @@ void define_inverted_options()
 	add_bool_reloption(inverted_kind, "normalized",
 					   "Whether all vectors have length 1, so that inner products give cosines", false,
 					   ShareUpdateExclusiveLock);
+	add_string_reloption(inverted_kind, "synonyms", "Table with the synonyms of typed words", nullptr,
+						 check_synonyms_option, ShareUpdateExclusiveLock);
 	pages::add_placement_option(inverted_kind);
 }
 
 bytea *inverted_parse_options(Datum reloptions, bool validate)
 {
-	relopt_parse_elt fields[6] = {};
+	relopt_parse_elt fields[7] = {};
 	fields[0].optname = "pending_limit";
 	fields[0].opttype = RELOPT_TYPE_INT;
 	fields[0].offset = offsetof(InvertedOptions, pending_limit);
@@ -148,6 +164,9 @@ bytea *inverted_parse_options(Datum reloptions, bool validate)
 	fields[5].optname = "normalized";
 	fields[5].opttype = RELOPT_TYPE_BOOL;
 	fields[5].offset = offsetof(InvertedOptions, normalized);
+	fields[6].optname = "synonyms";
+	fields[6].opttype = RELOPT_TYPE_STRING;
+	fields[6].offset = offsetof(InvertedOptions, synonyms);
 	auto *options = static_cast<InvertedOptions *>(
 		build_reloptions(reloptions, validate, inverted_kind, sizeof(InvertedOptions), fields, lengthof(fields)));
 	if (validate && options != nullptr)
@@ -194,6 +213,13 @@ Sharing option_sharing(Relation index)
 	return options != nullptr ? options->sharing : Sharing::kOff;
 }
 
+const char *option_synonyms(Relation index)
+{
+	const auto *options = reinterpret_cast<const InvertedOptions *>(index->rd_options);
+	const int offset = options != nullptr ? options->synonyms : 0;
+	return offset != 0 ? pstrdup(reinterpret_cast<const char *>(options) + offset) : nullptr;
+}
+
 OpclassTraits opclass_traits(Relation index)
 {
 	OpclassTraits traits = {};
@@ -225,9 +251,16 @@ bm25::FieldWeights field_weights(Relation index)
 	return weights_in(RelationGetIndexAttOptions(index, false)[0]);
 }
 
-void check_field_weights(Relation index)
+void check_text_fields(Relation index)
 {
-	if (field_weights(index).count > 0 && opclass_traits(index).kind != ValueKind::kTextArray)
+	const bool has_arrays = opclass_traits(index).kind == ValueKind::kTextArray;
+	const Oid type = getBaseType(TupleDescAttr(RelationGetDescr(index), 0)->atttypid);
+	if (has_arrays && type != TEXTARRAYOID && type != VARCHARARRAYOID)
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
+				 errmsg("index \"%s\" cannot take type %s", RelationGetRelationName(index), format_type_be(type)),
+				 errhint("The elements of an array must have type text or varchar. Cast them.")));
+	if (field_weights(index).count > 0 && !has_arrays)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						errmsg("index \"%s\" has weights but only one field", RelationGetRelationName(index)),
 						errhint("Index an array, such as (ARRAY[title, body]), with text_array_bm25_ops.")));

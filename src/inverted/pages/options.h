@@ -47,6 +47,9 @@ bool serves_cosine(Relation index);
 enum class Sharing : int { kOff, kReaders, kPublic };
 Sharing option_sharing(Relation index);
 
+/* The name of a table, in the current memory context. Null if it is not set. */
+const char *option_synonyms(Relation index);
+
 /* None reads a page. */
 OpclassTraits opclass_traits(Relation index);
 OpclassTraits opclass_traits(const IndexOptInfo *index);
@@ -56,8 +59,8 @@ OpclassTraits opclass_traits(Oid family, Oid type);
 std::string_view text_parameters(Relation index);
 /* Of any index. Without fields there are none. */
 bm25::FieldWeights field_weights(Relation index);
-/* Raises an error if the index has weights but no arrays. */
-void check_field_weights(Relation index);
+/* Raises an error if the index has weights but no arrays, or arrays of something else than texts. */
+void check_text_fields(Relation index);
 
 /* Whether an index of texts has the tokens and the weights of the query. */
 bool fits_query(Relation index, const bm25::TextQuery &query);

@@ -24,6 +24,8 @@ extern "C" {
 #include "inverted/pages/segment_reader.h"
 #include "inverted/search/cost.h"
 #include "inverted/search/retry.h"
+#include "inverted/search/synonyms.h"
+#include "inverted/search/visible_words.h"
 #include "pg/direct_read.h"
 
 namespace vecext::inverted {
@@ -213,14 +215,31 @@ Sharing sharing_of(Relation index, CorpusKind kind)
 	return least;
 }
 
+/* For the same reason, the first partition that names a table wins over its parent. Null if there is none. */
+const char *synonyms_of(Relation index)
+{
+	const char *name = nullptr;
+	if (index->rd_rel->relkind == RELKIND_PARTITIONED_INDEX)
+		with_leaves(open_corpus_part(RelationGetRelid(index), CorpusKind::kTexts), CorpusKind::kTexts,
+					[&](std::span<const CorpusPart> leaves) {
+						for (const CorpusPart &leaf : leaves)
+							name = name != nullptr ? name : option_synonyms(leaf.index);
+					});
+	return name != nullptr ? name : option_synonyms(index);
+}
+
+bool hides_rows(const CorpusPart &part)
+{
+	return check_enable_rls(RelationGetRelid(part.heap), InvalidOid, true) == RLS_ENABLED;
+}
+
 /* Privileges on a table cover its partitions and children. */
 CorpusPart open_permitted(Oid index, CorpusKind kind)
 {
 	const CorpusPart part = open_corpus_part(index, kind);
 	if (!may_select_indexed(part) && sharing_of(part.index, kind) != Sharing::kPublic)
 		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_TABLE, RelationGetRelationName(part.heap));
-	if (check_enable_rls(RelationGetRelid(part.heap), InvalidOid, true) == RLS_ENABLED &&
-		sharing_of(part.index, kind) == Sharing::kOff)
+	if (hides_rows(part) && sharing_of(part.index, kind) == Sharing::kOff)
 		ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
 						errmsg("index \"%s\" counts rows that row-level security may hide",
 							   RelationGetRelationName(part.index)),
@@ -245,6 +264,24 @@ Status find_index_words(Relation index, const MetaPage &meta, const postings::Wo
 	return status;
 }
 
+void find_all_words(const CorpusPart &part, const postings::WordFilter &filter, postings::WordSet *found)
+{
+	static Oid noticed = InvalidOid;
+	const Oid index = RelationGetRelid(part.index);
+	with_leaves(part, CorpusKind::kTexts, [&](std::span<const CorpusPart> leaves) {
+		for (const CorpusPart &leaf : leaves) {
+			MetaPage meta = read_meta(leaf.index);
+			if (!meta.has_vocabulary() && std::exchange(noticed, index) != index)
+				ereport(NOTICE,
+						(errmsg("index \"%s\" is too old to know its words", RelationGetRelationName(leaf.index)),
+						 errdetail("It corrects no typos, and it reads all rows for a prefix."),
+						 errhint("REINDEX it.")));
+			const auto read = [&] { return find_index_words(leaf.index, meta, filter, found); };
+			retry_after_merges(leaf.index, meta, read(), read);
+		}
+	});
+}
+
 } /* namespace */
 
 void add_corpus_frequencies(Oid index, CorpusKind kind, Snapshot snapshot, TermCensus *counts)
@@ -259,29 +296,34 @@ void add_corpus_frequencies(Oid index, CorpusKind kind, Snapshot snapshot, TermC
 	});
 }
 
-void describe_corpus(Oid index, bm25::TextQuery *query)
+CorpusDescription describe_corpus(Oid index)
 {
 	const CorpusPart part = open_permitted(index, CorpusKind::kTexts);
-	query->parameters = text_parameters(part.index);
-	query->weights = field_weights(part.index);
+	const CorpusDescription description = {text_parameters(part.index), field_weights(part.index),
+										   synonyms_of(part.index) != nullptr};
+	close_corpus_part(part);
+	return description;
+}
+
+void add_corpus_synonyms(Oid index, bm25::WebQuery &query)
+{
+	const CorpusPart part = open_permitted(index, CorpusKind::kTexts);
+	if (const char *name = synonyms_of(part.index))
+		read_synonyms(part.index, name, query);
 	close_corpus_part(part);
 }
 
 void find_corpus_words(Oid index, const postings::WordFilter &filter, postings::WordSet *found)
 {
-	static Oid noticed = InvalidOid;
-	with_leaves(open_permitted(index, CorpusKind::kTexts), CorpusKind::kTexts, [&](std::span<const CorpusPart> leaves) {
-		for (const CorpusPart &leaf : leaves) {
-			MetaPage meta = read_meta(leaf.index);
-			if (!meta.has_vocabulary() && std::exchange(noticed, index) != index)
-				ereport(NOTICE,
-						(errmsg("index \"%s\" is too old to know its words", RelationGetRelationName(leaf.index)),
-						 errdetail("It corrects no typos, and it reads all rows for a prefix."),
-						 errhint("REINDEX it.")));
-			const auto read = [&] { return find_index_words(leaf.index, meta, filter, found); };
-			retry_after_merges(leaf.index, meta, read(), read);
-		}
-	});
+	const CorpusPart part = open_permitted(index, CorpusKind::kTexts);
+	if (!hides_rows(part))
+		return find_all_words(part, filter, found);
+	if (may_select_indexed(part)) {
+		postings::WordSet all(pg::context_arena(CurrentMemoryContext));
+		find_all_words(open_corpus_part(index, CorpusKind::kTexts), filter, &all);
+		add_visible_words(part, all, found);
+	}
+	close_corpus_part(part);
 }
 
 } /* namespace vecext::inverted */

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "inverted/search/frequencies.h"
-#include "vecext/textquery.h"
+#include "vecext/websearch.h"
 
 namespace vecext::inverted {
 
@@ -18,10 +18,20 @@ enum class CorpusKind : uint8 { kSparse, kTexts };
  * stay until the transaction ends. */
 void add_corpus_frequencies(Oid index, CorpusKind kind, Snapshot snapshot, TermCensus *counts);
 
-/* The rest makes the same checks. This sets the parameters and the weights. */
-void describe_corpus(Oid index, bm25::TextQuery *query);
+struct CorpusDescription {
+	std::string_view parameters;
+	bm25::FieldWeights weights;
+	bool has_synonyms;
+};
 
-/* As postings::find_words(), with pending rows. It gives a notice about an index without a vocabulary. */
+/* The rest makes the same checks. */
+CorpusDescription describe_corpus(Oid index);
+
+/* As read_synonyms(), from the table that the index names. */
+void add_corpus_synonyms(Oid index, bm25::WebQuery &query);
+
+/* As postings::find_words(), with pending rows. It gives a notice about an index without a vocabulary.
+ * Under row-level security, it adds only words of rows that the user sees. */
 void find_corpus_words(Oid index, const postings::WordFilter &filter, postings::WordSet *found);
 
 } /* namespace vecext::inverted */

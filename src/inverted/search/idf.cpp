@@ -98,6 +98,7 @@ struct StatementCounts {
 	Viewpoint viewpoint;
 	char *parameters; /* of an index of texts; null until they were read */
 	bm25::FieldWeights weights;
+	bool has_synonyms;
 	RecentQueries recent;
 	postings::TextTotals totals;
 	HTAB *terms; /* of TermCount; null until the index was read */
@@ -214,16 +215,20 @@ const uint64_t *frequencies_of(StatementCounts *counts, std::span<const bm25::We
 void add_statistics(StatementCounts *counts, bm25::TextQuery *query)
 {
 	const uint64_t *frequencies = frequencies_of(counts, query->terms);
-	bm25::apply_statistics(counts->totals, frequencies, query);
+	types::run_in_core([&] { bm25::apply_statistics(counts->totals, frequencies, query); });
 	query->weights = counts->weights;
 }
 
-template <class Work> void run_in_core(Work work)
+void close_word(Oid index, bm25::WebQuery &web, bm25::OpenWord &word)
 {
-	pg::raise_if_error(pg::guarded([&] {
-		work();
-		return Status::ok();
-	}));
+	for (bool is_closed = false; !is_closed;) {
+		MemoryContext caller =
+			MemoryContextSwitchTo(AllocSetContextCreate(CurrentMemoryContext, "words", ALLOCSET_DEFAULT_SIZES));
+		postings::WordSet found(pg::context_arena(CurrentMemoryContext));
+		find_corpus_words(index, word.filter(), &found);
+		types::run_in_core([&] { is_closed = web.choose(word, found); });
+		MemoryContextDelete(MemoryContextSwitchTo(caller));
+	}
 }
 
 bm25::TextQuery websearch_query(StatementCounts *counts, const text *words, const QueryForm &form)
@@ -234,18 +239,14 @@ bm25::TextQuery websearch_query(StatementCounts *counts, const text *words, cons
 	types::notice_unfit_tokenizer(tokens, utf8);
 	bm25::WebQuery web(tokens, {form.all_words, form.typos}, pg::throwing_arena(CurrentMemoryContext));
 	pg::raise_if_error(pg::guarded([&] { return web.parse(utf8); }));
-	for (bm25::OpenWord &word : web.open_words()) {
-		MemoryContext caller =
-			MemoryContextSwitchTo(AllocSetContextCreate(CurrentMemoryContext, "words", ALLOCSET_DEFAULT_SIZES));
-		postings::WordSet found(pg::context_arena(CurrentMemoryContext));
-		find_corpus_words(counts->index, word.filter(), &found);
-		run_in_core([&] { web.choose(word, found); });
-		MemoryContextDelete(MemoryContextSwitchTo(caller));
-	}
+	if (counts->has_synonyms)
+		add_corpus_synonyms(counts->index, web);
+	for (bm25::OpenWord &word : web.open_words())
+		close_word(counts->index, web, word);
 	bm25::TextQuery query = {{}, form.k, form.b, 0, counts->parameters};
-	run_in_core([&] { web.finish(&query); });
+	pg::raise_if_error(pg::guarded([&] { return web.finish(&query); }));
 	add_statistics(counts, &query);
-	run_in_core([&] { web.weigh(&query); });
+	types::run_in_core([&] { web.weigh(&query); });
 	return query;
 }
 
@@ -263,8 +264,8 @@ Datum query_of_call(FunctionCallInfo fcinfo, const QueryForm &form)
 	if (const Datum known = counts->recent.find(words, form); known != 0)
 		return datumCopy(known, false, -1);
 	if (counts->parameters == nullptr) {
-		bm25::TextQuery model;
-		describe_corpus(counts->index, &model);
+		const CorpusDescription model = describe_corpus(counts->index);
+		counts->has_synonyms = model.has_synonyms;
 		counts->weights = model.weights;
 		counts->parameters =
 			MemoryContextStrdup(counts->owner, pnstrdup(model.parameters.data(), model.parameters.size()));

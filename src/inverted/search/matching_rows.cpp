@@ -119,7 +119,7 @@ struct VisiblePages {
 
 const postings::Condition *overlap_condition(Relation index, const bm25::TextQuery &query)
 {
-	if (!fits_query(index, query))
+	if (!fits_query(index, query) || (query.match != nullptr && !bm25::needs_tokens(*query.match)))
 		return nullptr;
 	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	const bool uses_pairs = query.match != nullptr && read_meta(index).has_pairs();

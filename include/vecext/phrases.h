@@ -1,0 +1,114 @@
+/*
+ * phrases.h: finds phrases in a text that arrives word by word.
+ *
+ * A condition of the kind kPhrase asks for tokens that follow each other. One of the kind kText also asks for what
+ * tokens lose:
+ *   - Its stopwords stand in their places, and no others stand between its words. Between two words, an English
+ *     article stands for any article.
+ *   - A word has its signs, as in C++, C# and -110.
+ *   - What joins two digits is the same, and so is an underscore or an @ between two words.
+ *   - If the text ends with a star, its last word is a prefix.
+ *
+ * Nothing here has a destructor.
+ */
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "vecext/filter/text.h"
+#include "vecext/postings/condition.h"
+
+namespace vecext::bm25 {
+
+/* Further words of a kText are ignored. */
+inline constexpr uint32_t kMostTextWords = 32;
+
+struct WrittenWord {
+	std::string_view token;  /* for a stopword, the word itself */
+	std::string_view whole;  /* the token without stemming, if that was asked for */
+	std::string_view source; /* its part of the text */
+	std::string_view signs;  /* behind it */
+	std::string_view joint;  /* between the word before and this one; empty if that is unknown */
+	bool has_minus = false;
+	bool is_dropped = false; /* an index lacks it */
+};
+
+class PhraseFinder {
+public:
+	/* The options and all conditions must outlive it. */
+	PhraseFinder(const filter::TextOptions &options, Arena arena) noexcept;
+
+	/* May throw std::bad_alloc. */
+	void add(const postings::Condition &phrase, uint32_t name);
+
+	uint32_t size() const { return phrases_.size() + texts_.size(); }
+	uint32_t most_words() const { return most_words_; }
+	/* False if tokens are enough. */
+	bool needs_words() const { return !texts_.empty(); }
+	bool needs_whole_words() const { return has_prefix_; }
+
+	/* A quick test of the next part of a text, for phrases of stopwords. An index cannot spare any text for these.
+	 * May throw std::bad_alloc. */
+	bool may_find_in(std::string_view step) const;
+
+	/* Forgets the words so far. */
+	void restart() noexcept;
+
+	/* Both call found(name, number of words) for each phrase that ends here. Its matches do not overlap. */
+	template <class Found> void advance(std::string_view token, Found found)
+	{
+		for (Tokens &phrase : phrases_)
+			if (phrase.advance(token))
+				found(phrase.name, static_cast<uint32_t>(phrase.tokens.size()));
+	}
+	template <class Found> void advance(const WrittenWord &word, Found found)
+	{
+		if (!word.is_dropped)
+			advance(word.token, found);
+		for (Words &text : texts_)
+			if (text.advance(word))
+				found(text.name, static_cast<uint32_t>(text.words.size()));
+	}
+
+private:
+	struct Tokens {
+		uint32_t name;
+		std::span<const postings::Condition> tokens;
+		const uint32_t *fallback; /* the failure table of Knuth, Morris and Pratt */
+		uint32_t matched = 0;     /* the tokens that end the text so far */
+
+		bool advance(std::string_view token) noexcept
+		{
+			while (matched > 0 && tokens[matched].word != token)
+				matched = fallback[matched];
+			if (tokens[matched].word != token || ++matched < tokens.size())
+				return false;
+			matched = 0;
+			return true;
+		}
+	};
+	/* One word of a text can fit different words of the phrase, so no failure table exists. */
+	struct Words {
+		uint32_t name;
+		std::span<const WrittenWord> words;
+		bool ends_with_prefix;
+		uint32_t matched = 0; /* bit i: the first i + 1 words end the text so far */
+
+		bool advance(const WrittenWord &word) noexcept;
+		bool fits(size_t place, const WrittenWord &word) const noexcept;
+		bool may_fit(size_t place, std::string_view word) const noexcept;
+	};
+
+	void add_text(std::string_view text, uint32_t name);
+
+	const filter::TextOptions *options_;
+	Arena arena_;
+	ArenaVector<Tokens> phrases_;
+	ArenaVector<Words> texts_;
+	uint32_t most_words_ = 0;
+	bool has_prefix_ = false;
+};
+
+} /* namespace vecext::bm25 */

@@ -1,0 +1,138 @@
+/*
+ * phrases.cpp: see vecext/phrases.h.
+ */
+#include "vecext/phrases.h"
+
+#include <algorithm>
+#include <bit>
+
+#include "core/bm25/tokens.h"
+#include "core/bm25/written_words.h"
+
+namespace vecext::bm25 {
+
+namespace {
+
+/* For each length of a matched part, the longest shorter one to go on with. */
+const uint32_t *phrase_fallbacks(std::span<const Condition> tokens, Arena arena)
+{
+	auto *fallback = arena.allocate<uint32_t>(tokens.size() + 1);
+	fallback[0] = fallback[1] = 0;
+	for (uint32_t i = 1, matched = 0; i < tokens.size(); i++) {
+		while (matched > 0 && tokens[i].word != tokens[matched].word)
+			matched = fallback[matched];
+		matched += tokens[i].word == tokens[matched].word ? 1 : 0;
+		fallback[i + 1] = matched;
+	}
+	return fallback;
+}
+
+bool is_article(std::string_view word)
+{
+	return word == "a" || word == "an" || word == "the";
+}
+
+/* Each matched part of a phrase grows by one word or ends, and a new one may begin. */
+template <class Fits> uint32_t advanced(uint32_t matched, Fits fits)
+{
+	matched = matched << 1 | 1;
+	for (uint32_t places = matched; places != 0; places &= places - 1)
+		if (const int place = std::countr_zero(places); !fits(place))
+			matched &= ~(1U << place);
+	return matched;
+}
+
+} /* namespace */
+
+PhraseFinder::PhraseFinder(const filter::TextOptions &options, Arena arena) noexcept : options_(&options), arena_(arena)
+{
+	phrases_.init(arena, 0);
+	texts_.init(arena, 0);
+}
+
+void PhraseFinder::add(const Condition &phrase, uint32_t name)
+{
+	if (phrase.kind == Condition::kText)
+		return add_text(phrase.word, name);
+	phrases_.push_back({name, phrase.parts(), phrase_fallbacks(phrase.parts(), arena_)});
+	most_words_ = std::max(most_words_, phrase.count);
+}
+
+void PhraseFinder::add_text(std::string_view text, uint32_t name)
+{
+	const std::string_view starless = text.substr(0, text.find_last_not_of('*') + 1);
+	const std::span<WrittenWord> all = written_words(*options_, starless, kMostTextWords + 1, arena_);
+	const std::span<WrittenWord> words = all.first(std::min<size_t>(all.size(), kMostTextWords));
+	if (words.empty())
+		return;
+	const bool ends_with_prefix = starless.size() < text.size() && words.size() == all.size();
+	if (ends_with_prefix)
+		words.back().whole = copy_to(arena_, as_prefix(words.back().whole));
+	texts_.push_back({name, words, ends_with_prefix});
+	most_words_ = std::max(most_words_, static_cast<uint32_t>(words.size()));
+	has_prefix_ = has_prefix_ || ends_with_prefix;
+}
+
+/* The words of plain ASCII come several times as fast without stopwords and stems. A phrase could go on after a long
+ * step. */
+bool PhraseFinder::may_find_in(std::string_view step) const
+{
+	constexpr size_t kLongestStep = 100'000;
+	filter::TextOptions plain = *options_;
+	plain.stemmer = nullptr;
+	plain.n_stopwords = 0;
+	if (!phrases_.empty() || options_->n_stopwords == 0 || options_->max_length != UINT32_MAX ||
+		step.size() > kLongestStep || !has_ascii_words(plain, step))
+		return true;
+	return std::ranges::any_of(texts_, [step](const Words &text) {
+		uint32_t matched = 0;
+		auto goes_on = [&](std::string_view word) {
+			matched = advanced(matched, [&](size_t place) { return text.may_fit(place, word); });
+			return matched >> (text.words.size() - 1) == 0;
+		};
+		return text.matched != 0 || !for_each_ascii_word(step, goes_on);
+	});
+}
+
+void PhraseFinder::restart() noexcept
+{
+	for (Tokens &phrase : phrases_)
+		phrase.matched = 0;
+	for (Words &text : texts_)
+		text.matched = 0;
+}
+
+bool PhraseFinder::Words::advance(const WrittenWord &word) noexcept
+{
+	matched = advanced(matched, [&](size_t place) { return fits(place, word); });
+	if (matched >> (words.size() - 1) == 0)
+		return false;
+	matched = 0;
+	return true;
+}
+
+bool PhraseFinder::Words::fits(size_t place, const WrittenWord &word) const noexcept
+{
+	const WrittenWord &wanted = words[place];
+	const bool is_last = place + 1 == words.size();
+	if ((wanted.has_minus && !word.has_minus) ||
+		(!wanted.joint.empty() && !word.joint.empty() && word.joint != wanted.joint))
+		return false;
+	if (is_last && ends_with_prefix)
+		return (!wanted.is_dropped && word.token == wanted.token) || word.whole.starts_with(wanted.whole);
+	if (!wanted.signs.empty() && word.signs != wanted.signs)
+		return false;
+	return word.is_dropped == wanted.is_dropped &&
+		   (word.token == wanted.token ||
+			(word.is_dropped && place > 0 && !is_last && is_article(wanted.token) && is_article(word.token)));
+}
+
+bool PhraseFinder::Words::may_fit(size_t place, std::string_view word) const noexcept
+{
+	const WrittenWord &wanted = words[place];
+	if (place + 1 == words.size() && ends_with_prefix)
+		return !wanted.is_dropped || word.starts_with(wanted.whole);
+	return !wanted.is_dropped || word == wanted.token || (is_article(wanted.token) && is_article(word));
+}
+
+} /* namespace vecext::bm25 */

@@ -1,0 +1,59 @@
+/*
+ * visible_words.cpp: see visible_words.h.
+ */
+#include <algorithm>
+
+#include "inverted/search/visible_words.h"
+
+extern "C" {
+#include "nodes/makefuncs.h"
+#include "utils/builtins.h"
+#include "utils/ruleutils.h"
+}
+
+#include "inverted/pages/options.h"
+#include "inverted/search/text_lookup.h"
+#include "vecext/websearch.h"
+
+namespace vecext::inverted {
+
+namespace {
+
+constexpr size_t kMostProbes = 256;
+
+const char *statement_for_one_row(const CorpusPart &part, const TextLookup &lookup)
+{
+	const char *statement = psprintf("SELECT FROM %s WHERE %s", quoted_name(RelationGetRelid(part.heap)),
+									 lookup.matches(pg_get_indexdef_columns(RelationGetRelid(part.index), false)));
+	if (List *predicate = RelationGetIndexPredicate(part.index); predicate != NIL) {
+		List *context = deparse_context_for(RelationGetRelationName(part.heap), RelationGetRelid(part.heap));
+		statement = psprintf(
+			"%s AND (%s)", statement,
+			deparse_expression(reinterpret_cast<Node *>(make_ands_explicit(predicate)), context, false, false));
+	}
+	return psprintf("%s LIMIT 1", statement);
+}
+
+} /* namespace */
+
+void add_visible_words(const CorpusPart &part, postings::WordSet &words, postings::WordSet *visible)
+{
+	using Entry = postings::WordSet::Entry;
+	const std::span<Entry> all = words.entries(), best = all.first(std::min(all.size(), kMostProbes));
+	std::ranges::partial_sort(all, best.end(), [&](const Entry &a, const Entry &b) {
+		return a.count != b.count ? a.count > b.count : words.spelling(a) < words.spelling(b);
+	});
+	const TextLookup lookup(part.index);
+	const char *statement = statement_for_one_row(part, lookup);
+	bm25::WeightedToken term = {};
+	const bm25::TextQuery query = {
+		.terms = {&term, 1}, .parameters = text_parameters(part.index), .weights = field_weights(part.index)};
+	for (const Entry &entry : best) {
+		if (visible->entries().size() > bm25::kMostVariants)
+			break;
+		term = {words.spelling(entry), 1};
+		lookup.run(statement, query, [&](HeapTuple, TupleDesc) { visible->add(term.token, entry.count); });
+	}
+}
+
+} /* namespace vecext::inverted */

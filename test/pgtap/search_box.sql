@@ -1,0 +1,103 @@
+-- search_box.sql: what people type finds what they mean, by an index and by the operator alone.
+SELECT no_plan();
+
+CREATE TEMP TABLE doc (id serial, body text);
+CREATE INDEX v1 ON doc USING inverted (body text_bm25_ops (parameters = '{"language": "english"}'));
+CREATE INDEX v3 ON doc USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer_version": 3}'));
+SET enable_seqscan = off;
+SET jit = off;
+
+CREATE FUNCTION ask(typed text, index regclass DEFAULT 'v3', all_words boolean DEFAULT true) RETURNS textquery STABLE
+RETURN websearch_to_textquery(typed, index, all_words, typos => true);
+CREATE PROCEDURE hold(VARIADIC texts text[]) LANGUAGE sql AS 'TRUNCATE doc; INSERT INTO doc (body) SELECT unnest(texts)';
+CREATE FUNCTION hits(query textquery) RETURNS text[] LANGUAGE sql
+AS 'SELECT ARRAY(SELECT body FROM doc WHERE body @@ query ORDER BY body <#> query, id LIMIT 20)';
+-- NULL unless the operator, a pending row, a segment and a count agree.
+CREATE FUNCTION finds(sought text, typed text, index regclass) RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+	answers boolean[];
+BEGIN
+	CALL hold(sought);
+	answers := ARRAY[sought @@ ask(typed, index), hits(ask(typed, index)) <> '{}'];
+	PERFORM inverted_merge(index);
+	answers := answers || ARRAY[sought @@ ask(typed, index), hits(ask(typed, index)) <> '{}',
+		(SELECT count(*) FROM doc WHERE body @@ ask(typed, index)) = 1];
+	RETURN CASE WHEN answers[1] = ALL (answers) THEN answers[1] END;
+END $$;
+
+SELECT is(finds(body, typed, index), is_found, format('%s: %s %s "%s"', index, typed, CASE WHEN is_found THEN 'finds' ELSE 'misses' END, body))
+FROM unnest('{v1,v3}'::regclass[]) index, (VALUES
+	-- Compounds
+	('10.2.0.1', '10.0.1.2', false), ('ping 10.0.1.2.', '(10.0.1.2)', true),
+	('ann@example.com bob@example.org', 'ann@example.org', false), ('ann@example.org', 'example.org', true),
+	('release 3.2.1', 'release -1.2.3', true), ('release 1.2.3', 'release -1.2.3', false),
+	('2024-02-01', '2024-01-02', false), ('size_max', 'max_size', false), ('x.y.z', 'y.x.z', false),
+	('5, 1', '5.1', false), ('error code', 'error_code', false), ('RFC 1950', 'RFC-1950', true), ('5.1', '"5 1"', true),
+	('fox, red', 'red,fox', true), ('a well known fact', 'well-known', true), ('well-known', 'well-knwon', true),
+	('known well', 'well-known', false), ('10.2.0.1', '10.0.1*', false), ('10.0.15.2', '10.0.1*', true),
+	-- Typos
+	('availability', 'availbility', true), ('function', 'fractional', false), ('simple', 'smple', true),
+	('happy', 'hapyp', true), ('restoring', 'restroing', true), ('connector', 'conetor', true), ('plenty', 'planet', false), ('backup', 'abckup', true), ('plant', 'planets', true),
+	('context', 'contention', false), ('stop before lunch', 'stop befoer lunch', true), ('stop lunch', 'stop otter', false),
+	-- Stopwords
+	('Lord of the Rings', 'lord of th*', true), ('Lord of the Rings', 'of th*', true), ('Lord Byron', 'th*', false),
+	('Lord of the Rings', '"lord of th*', true), ('Lord of War', '"lord of th*', false),
+	('vitamin C', '"vitamin D"', false), ('vitamin D', '"vitamin D"', true), ('vitamin C', '"vitamin A"', false),
+	('vitamin C', 'vitamin -"vitamin A"', true), ('she won', 'won', true), ('to be', '"to be"', true), ('be to', '"to be"', false),
+	('point time', '"point in time"', false), ('point in time', '"point time"', false), ('points in time', '"point in time"', true),
+	('hunts the foxes', '"hunt a fox"', true), ('flights from Rome', '"flights to Rome"', false), ('free willing', '"free will"', false),
+	-- Signs
+	('error -110', 'error -110', true), ('error 110', 'error -110', false), ('at −0.5 V', '-0.5', true), ('x-110', '-110', false),
+	('error 110', 'error -"110"', false), ('C', 'C++', false), ('C#', 'C++', false), ('in C++.', 'c++', true), ('C', 'C#', false),
+	('C and Go', 'go -C++', true), ('Notepad++', 'notepad', true), ('Notepad', 'notepad++', false)
+	) cases (body, typed, is_found);
+
+SELECT is(ARRAY(SELECT jsonb_object_keys(plain_textquery(body, '{"language": "en", "tokenizer_version": 3}')::text::jsonb -> 'terms')
+	ORDER BY 1), tokens::text[], 'version 3 cuts ' || body)
+FROM (VALUES ('Darwin¹ ²Mendel 1859³ km² H₂O', '{1859,darwin,h2o,km2,mendel}'), ('C, C++11, F#, a+b, p#top', '{11,b,c,c++,f#,p,top}'),
+	($$I'd say she won't, DON’T, Ann's$$, '{ann,say}'), ($$she won vitamin D, 'm' O'Neil$$, '{d,m,neil,o,vitamin,won}')) cases (body, tokens);
+SELECT is(ARRAY(SELECT jsonb_object_keys(plain_textquery('Darwin¹ won C++', parameters)::text::jsonb -> 'terms') ORDER BY 1), tokens::text[],
+	'older tokens stay with ' || parameters::text)
+FROM (VALUES ('{"language": "en"}'::jsonb, '{c,darwin¹}'), ('{"language": "en", "tokenizer_version": 2}', '{c,darwin1}')) cases (parameters, tokens);
+
+CREATE TABLE sentence AS SELECT unnest(ARRAY[$$The Lord of the Rings isn't a state-of-the-art C++ program, and/or we'll be happy$$,
+	$$I won't mail ann@example.org: it's dying at -1.5 (I/O error 10.0.1.2)$$]) AS typed;
+TRUNCATE doc;
+INSERT INTO doc (body) TABLE sentence;
+SELECT is_empty(format($$SELECT left(typed, n) FROM sentence, generate_series(1, length(typed)) n
+	WHERE typed <> ALL (hits(ask(%L || rtrim(left(typed, n)) || '*', %L, %L))) LIMIT 5$$, quote, index, all_words),
+	format('%s: no keystroke loses a text, with all_words %s and the start <%s>', index, all_words, quote))
+FROM unnest('{v1,v3}'::regclass[]) index, unnest('{t,f}'::boolean[]) all_words, unnest(ARRAY['', '"']) quote;
+
+-- Variants do not add up.
+CALL hold('card care cast cars', 'cart wheel nut set', 'cart card care cast');
+SELECT is(hits(ask('cart')), '{cart wheel nut set,cart card care cast,card care cast cars}', 'a word ranks above its corrections');
+SELECT is('cart card care cast' <#> ask('cart'), 'cart wheel nut set' <#> ask('cart'), 'and gains nothing from them');
+SELECT is((SELECT textquery_corpus(body, ask('cart'))::text FROM doc), ask('cart')::text, 'other statistics keep the discount');
+SELECT throws_ok(format($$SELECT '{"terms": {"a": 1, "b": 1, "c": 1}, "variants": %s}'::textquery$$, json), '22023', NULL, 'variants cannot be ' || json)
+FROM unnest(ARRAY['[]', '{"a": "b"}', '{"a": ["x"]}', '{"x": ["a"]}', '{"a": ["a"]}', '{"a": ["b"], "b": ["c"]}', '{"a": ["c"], "b": ["c"]}']) json;
+
+-- Headlines
+SELECT alike(textquery_headline(start || repeat(filler, times) || finish, ask(typed), 40), '%' || shown || '%', 'the headline shows ' || typed)
+FROM (VALUES ('Wine red. ', 'Nothing here. ', 50, 'Red wine.', '"red wine"', '<b>Red</b> <b>wine</b>.'),
+	('Point time. ', 'Nothing here. ', 50, 'A point in time.', '"point in time"', '<b>point</b> <b>in</b> <b>time</b>'),
+	('A rare ', 'red ', 100001, 'wine.', '"red wine" rare', '<b>red</b> <b>wine</b>'),
+	('10.2.0.1 ', 'Nothing here. ', 50, '10.0.1.2', '10.0.1.2', '<b>10</b>.<b>0</b>.<b>1</b>.<b>2</b>')) cases (start, filler, times, finish, typed, shown);
+
+-- Long input
+SELECT lives_ok(format('SELECT hits(ask(repeat(%L, %s)))', typed, times), format('%s times %s', times, typed))
+FROM (VALUES ('1.2 ', 5000), ('"the" ', 5000), ('the ', 50000), ('cart ', 16000), ('-', 1000000), ('c++', 5000)) cases (typed, times);
+SELECT throws_ok($$SELECT ask(repeat('1.', 500000))$$, '54000', 'a text query cannot have more than 16000 tokens', 'a huge compound is refused');
+SELECT throws_ok(format($$SELECT '{"terms": {}, "match": {"all": [%s"a"]}}'::textquery$$, repeat('{"text": "a"}, ', 65)), '54000', NULL, 'so are many texts');
+
+-- Fields of varchar
+CREATE TABLE post AS SELECT ('title ' || i)::varchar(20) AS title, 'body ' || i % 7 AS body FROM generate_series(1, 100) i;
+CREATE INDEX post_words ON post USING inverted ((ARRAY[title, body]) text_array_bm25_ops (weights = '[3, 1]'));
+CREATE FUNCTION plan_of(statement text) RETURNS SETOF text LANGUAGE plpgsql AS $$ BEGIN RETURN QUERY EXECUTE 'EXPLAIN ' || statement; END $$;
+PREPARE by_fields AS SELECT title::text FROM post WHERE ARRAY[title, body] @@ to_textquery('5', 'post_words')
+ORDER BY ARRAY[title, body] <#> to_textquery('5', 'post_words') LIMIT 1;
+SELECT results_eq('by_fields', ARRAY['title 5'], 'an array of varchar is searched');
+SELECT matches((SELECT string_agg(line, ' ') FROM plan_of('EXECUTE by_fields') line), 'post_words on post|Index: post_words', 'by its index');
+SELECT throws_ok('CREATE INDEX ON post USING inverted ((ARRAY[length(body)]))', '42P17', NULL, 'other arrays are refused');
+
+SELECT finish();

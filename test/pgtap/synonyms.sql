@@ -1,0 +1,83 @@
+-- synonyms.sql: a table gives synonyms to typed words, and neither these nor corrections reveal what a policy hides.
+SELECT no_plan();
+
+CREATE TABLE doc AS SELECT row_number() OVER () AS id, body, body NOT LIKE 'secret%' AS is_public FROM unnest(ARRAY[
+	'red automobile', 'red car', 'blue car', 'green car', 'New York flat', 'NYC flat', 'York new flat', 'old laptop', 'old macbook',
+	'vitamin D pills', 'vitamin C pills', 'calciferol pills', 'secret zebra', 'secret availability', 'zebu herd']) body;
+CREATE INDEX words ON doc USING inverted (body text_bm25_ops (parameters = '{"language": "english"}')) WITH (synonyms = 'same');
+CREATE FUNCTION ask(typed text, all_words boolean DEFAULT true) RETURNS textquery STABLE
+RETURN websearch_to_textquery(typed, 'words', all_words, typos => true);
+CREATE FUNCTION hits(query textquery) RETURNS text[] LANGUAGE sql
+AS 'SELECT ARRAY(SELECT body FROM doc WHERE body @@ query ORDER BY body <#> query, id LIMIT 20)';
+SET enable_seqscan = off;
+SET jit = off;
+
+SELECT throws_like($$SELECT ask('car')$$, 'table "%.same" with the synonyms of index "words" does not exist', 'a missing table is named');
+CREATE TABLE same (words text);
+SELECT throws_ok($$SELECT ask('car')$$, '42P16', 'table "same" of synonyms has no column "words" of type text[]', 'so is a wrong column');
+SELECT throws_ok(format('ALTER INDEX words SET (synonyms = %L)', name), '22023', NULL, 'the option cannot be ' || quote_literal(name))
+FROM unnest(ARRAY['', 'a.b.c', 'same; SELECT 1', '"same']) name;
+DROP TABLE same;
+CREATE TABLE same (words text[], also_finds text[], is_public boolean DEFAULT true);
+SELECT is(hits(ask('automobile')), '{red automobile}', 'an empty table changes nothing');
+
+INSERT INTO same VALUES ('{car, automobile, NULL, ""}', NULL), ('{NYC, New York}', NULL), ('{laptop}', '{MacBook}'),
+	('{vitamin D, calciferol}', NULL), (NULL, NULL), ('{the, flat}', NULL);
+SELECT is(hits(ask(typed)), found::text[], typed) FROM (VALUES
+	('cars', '{red car,blue car,green car,red automobile}'), ('red automobile', '{red automobile,red car}'),
+	('car*', '{red car,blue car,green car,red automobile}'), ('"car" red', '{red car}'), ('red -car', '{red automobile}'),
+	('nyc', '{NYC flat,New York flat}'), ('new york flat', '{New York flat,York new flat,NYC flat}'),
+	('york', '{New York flat,York new flat}'), ('new OR york', '{New York flat,York new flat}'),
+	('laptop', '{old laptop,old macbook}'), ('macbook', '{old macbook}'), ('the herd', '{zebu herd}'),
+	('calciferol', '{calciferol pills,vitamin D pills}'), ('vitamin A', '{vitamin D pills,vitamin C pills}')) cases (typed, found);
+SELECT is(hits(ask('nyc laptop', false)), '{NYC flat,old laptop,old macbook,New York flat}', 'any word, or a whole synonym');
+SELECT is('car automobile' <#> ask('car'), 'car wash' <#> ask('car'), 'a synonym adds nothing to its word');
+SELECT is(textquery_headline('A flat in New York', ask('nyc')), 'A flat in <b>New</b> <b>York</b>', 'a headline marks a synonym');
+SELECT is(hits(to_textquery('automobile', 'words')), '{red automobile}', 'to_textquery has no synonyms');
+
+INSERT INTO same SELECT ARRAY['herd', 'flock' || i] FROM generate_series(1, 200) i;
+SELECT is(jsonb_array_length(ask('herd')::text::jsonb #> '{variants,herd}'), 32, 'a word has at most 32 synonyms');
+INSERT INTO same VALUES (array_fill('herd'::text, '{100000}'));
+SELECT throws_ok($$SELECT ask('herd')$$, '54000', NULL, 'too many entries are refused');
+DELETE FROM same WHERE words[1] = 'herd';
+CREATE INDEX same_words ON same USING inverted (words text_array_bm25_ops (parameters = '{"language": "english"}'));
+SELECT is(hits(ask('nyc')), '{NYC flat,New York flat}', 'the table may have an index');
+SELECT cmp_ok(pg_stat_get_xact_numscans('same_words'::regclass) + pg_stat_get_numscans('same_words'::regclass), '>', 0::bigint, 'which serves')
+WHERE ask('nyc') IS NOT NULL;
+
+CREATE TABLE parted (body text) PARTITION BY HASH (body);
+CREATE TABLE part PARTITION OF parted FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+CREATE INDEX parted_words ON parted USING inverted (body);
+ALTER INDEX part_body_idx SET (synonyms = same);
+SELECT ok('automobile' @@ websearch_to_textquery('car', 'parted_words'), 'a partition names the table for its parent');
+
+CREATE ROLE box_reader;
+GRANT SELECT ON doc TO box_reader;
+CREATE FUNCTION readers(typed text) RETURNS text SET role = box_reader RETURN ask(typed)::text;
+SELECT throws_ok($$SELECT readers('car')$$, '42501', 'permission denied for table same', 'a reader needs the table');
+GRANT SELECT ON same TO box_reader;
+INSERT INTO same VALUES ('{herd, takeover}', NULL, false);
+SELECT matches(readers(typed), shown, format('without policies, %s gives %s', typed, shown))
+FROM (VALUES ('herd', 'takeov'), ('zebr', 'zebra'), ('availabil*', '"avail"')) cases (typed, shown);
+ALTER TABLE doc ENABLE ROW LEVEL SECURITY;
+ALTER TABLE same ENABLE ROW LEVEL SECURITY;
+CREATE POLICY public_only ON doc USING (is_public);
+CREATE POLICY public_only ON same USING (is_public);
+SELECT throws_ok($$SELECT readers('zebr')$$, '42501', NULL, 'a policy closes the index');
+ALTER INDEX words SET (share_statistics = on);
+SELECT doesnt_match(readers(typed), hidden, format('if it is shared, %s does not give %s', typed, hidden))
+FROM (VALUES ('herd', 'takeov'), ('zebr', 'zebra'), ('zeb*', 'zebra'), ('availbility', '"avail"'), ('availabil*', '"avail"'),
+	('-availabil*', '"avail"')) cases (typed, hidden);
+SELECT matches(readers(typed), shown, format('but %s gives %s', typed, shown))
+FROM (VALUES ('car', 'automobil'), ('zebr', 'zebu'), ('zeb*', 'zebu')) cases (typed, shown);
+
+DROP FUNCTION readers, ask;
+DROP INDEX words;
+CREATE INDEX fields ON doc USING inverted ((ARRAY[id::text, body]) text_array_bm25_ops (weights = '[2, 1]')) WITH (share_statistics = public) WHERE id > 1;
+CREATE FUNCTION readers_terms(typed text) RETURNS text[] SET role = box_reader
+RETURN ARRAY(SELECT jsonb_object_keys(websearch_to_textquery(typed, 'fields')::text::jsonb -> 'terms'));
+SELECT is(readers_terms('zeb*'), '{zeb,zebu}', 'the same holds for a partial index of fields');
+REVOKE SELECT ON doc FROM box_reader;
+SELECT is(readers_terms('zeb*'), '{zeb}', 'a role that sees no row gets no word');
+
+SELECT finish();
