@@ -43,13 +43,16 @@ public:
 	/* May throw std::bad_alloc. */
 	void add(const postings::Condition &phrase, uint32_t name);
 
+	/* Whether any text that has this kText also has that kPhrase. May throw std::bad_alloc. */
+	bool implies(const postings::Condition &text, const postings::Condition &phrase) const;
+
 	uint32_t size() const { return phrases_.size() + texts_.size(); }
 	uint32_t most_words() const { return most_words_; }
 	/* False if tokens are enough. */
 	bool needs_words() const { return !texts_.empty(); }
 	bool needs_whole_words() const { return has_prefix_; }
 
-	/* A quick test of the next part of a text, for phrases of stopwords. An index cannot spare any text for these.
+	/* A quick test of the next part of a text, for conditions of the kind kText. An index leaves many texts for these.
 	 * May throw std::bad_alloc. */
 	bool may_find_in(std::string_view step) const;
 

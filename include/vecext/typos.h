@@ -46,12 +46,14 @@ private:
 	};
 
 	void set_prefix(size_t character) noexcept;
+	bool is_too_foreign(std::string_view word) const noexcept;
 	bool accepts_token(std::string_view token) const noexcept;
 	bool has_near_form(std::string_view stem) const;
 
 	std::string_view word_, token_;
 	const char *stemmer_;
 	Characters characters_;
+	uint8_t is_foreign_[256]; /* 1 for a byte that begins a character, and that the word lacks */
 	size_t edits_;
 	Reach reach_ = Reach::kUsual;
 	char inflections_[1 + sizeof(char32_t)] = {postings::kInflectionMark}; /* and the prefix */

@@ -90,14 +90,27 @@ FROM (VALUES ('1.2 ', 5000), ('"the" ', 5000), ('the ', 50000), ('cart ', 16000)
 SELECT throws_ok($$SELECT ask(repeat('1.', 500000))$$, '54000', 'a text query cannot have more than 16000 tokens', 'a huge compound is refused');
 SELECT throws_ok(format($$SELECT '{"terms": {}, "match": {"all": [%s"a"]}}'::textquery$$, repeat('{"text": "a"}, ', 65)), '54000', NULL, 'so are many texts');
 
+-- Many texts have a phrase's only token, and rank above its match.
+TRUNCATE doc;
+INSERT INTO doc (body) SELECT CASE WHEN i <= 200 THEN 'advanced' ELSE 'other' END FROM generate_series(1, 3000) i;
+INSERT INTO doc (body) VALUES ('a more advanced kind of text');
+CREATE FUNCTION plan_of(statement text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+	plan jsonb;
+BEGIN
+	EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || statement INTO plan;
+	RETURN plan;
+END $$;
+SELECT matches(plan_of($$SELECT FROM doc WHERE body @@ ask('"more advanced"') ORDER BY body <#> ask('"more advanced"') LIMIT 5$$),
+	'"Rows Checked": 201,', 'only these are tested');
+
 -- Fields of varchar
 CREATE TABLE post AS SELECT ('title ' || i)::varchar(20) AS title, 'body ' || i % 7 AS body FROM generate_series(1, 100) i;
 CREATE INDEX post_words ON post USING inverted ((ARRAY[title, body]) text_array_bm25_ops (weights = '[3, 1]'));
-CREATE FUNCTION plan_of(statement text) RETURNS SETOF text LANGUAGE plpgsql AS $$ BEGIN RETURN QUERY EXECUTE 'EXPLAIN ' || statement; END $$;
 PREPARE by_fields AS SELECT title::text FROM post WHERE ARRAY[title, body] @@ to_textquery('5', 'post_words')
 ORDER BY ARRAY[title, body] <#> to_textquery('5', 'post_words') LIMIT 1;
 SELECT results_eq('by_fields', ARRAY['title 5'], 'an array of varchar is searched');
-SELECT matches((SELECT string_agg(line, ' ') FROM plan_of('EXECUTE by_fields') line), 'post_words on post|Index: post_words', 'by its index');
+SELECT matches(plan_of('EXECUTE by_fields'), '"Index( Name)?": "post_words"', 'by its index');
 SELECT throws_ok('CREATE INDEX ON post USING inverted ((ARRAY[length(body)]))', '42P17', NULL, 'other arrays are refused');
 
 SELECT finish();

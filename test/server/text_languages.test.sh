@@ -69,7 +69,7 @@ filtered() {
 }
 is "$(filtered text), $(filtered phrase)" "1 2, 2" "text filters find all words, or the phrase"
 
-like "$(index first '{"language": "chinese"}')" '"tokenizer_version": 2' "an index of version 1 gets a notice"
+like "$(index first '{"language": "chinese"}')" '"tokenizer_version": 3' "an index of version 1 gets a notice"
 is "$(sql "SELECT json_object_keys(to_textquery('天气预报', 'first')::text::json -> 'terms')" 2>/dev/null)" 天气预报 "and keeps its tokens"
 is "$(sql "SELECT count(plain_textquery(body)) FROM news" 2>&1 | grep -c NOTICE)" 1 "Chinese queries with default settings get one notice"
 like "$(index fourth '{"tokenizer_version": 4}')" '"tokenizer_version" cannot be 4' "an unknown version is refused"

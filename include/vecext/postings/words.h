@@ -29,6 +29,15 @@ inline bool is_inflection(std::string_view spelling) noexcept
 	return spelling.starts_with(kInflectionMark);
 }
 
+/* A walk over a vocabulary tests each entry, and its prefixes are too short to pay for a call of memcmp(). */
+inline bool has_short_prefix(std::string_view spelling, std::string_view prefix) noexcept
+{
+	size_t same = 0;
+	while (same < prefix.size() && same < spelling.size() && spelling[same] == prefix[same])
+		same++;
+	return same == prefix.size();
+}
+
 /* In packed form, each spelling follows a byte with its size. This removes the first from a string that is not
  * empty. Zero bytes are padding, and give an empty spelling. */
 inline std::string_view take_spelling(std::string_view *packed) noexcept

@@ -73,6 +73,21 @@ void PhraseFinder::add_text(std::string_view text, uint32_t name)
 	has_prefix_ = has_prefix_ || ends_with_prefix;
 }
 
+bool PhraseFinder::implies(const Condition &text, const Condition &phrase) const
+{
+	if (text.kind != Condition::kText || phrase.kind != Condition::kPhrase || text.word.ends_with('*'))
+		return false;
+	std::span<const Condition> tokens = phrase.parts();
+	uint32_t words = 0;
+	bool agrees = true;
+	for_each_written_word(*options_, text.word, false, [&](const WrittenWord &word) {
+		agrees = ++words <= kMostTextWords && (word.is_dropped || (!tokens.empty() && tokens[0].word == word.token));
+		tokens = tokens.subspan(agrees && !word.is_dropped ? 1 : 0);
+		return agrees;
+	});
+	return agrees && tokens.empty();
+}
+
 /* The words of plain ASCII come several times as fast without stopwords and stems. A phrase could go on after a long
  * step. */
 bool PhraseFinder::may_find_in(std::string_view step) const
@@ -130,9 +145,11 @@ bool PhraseFinder::Words::fits(size_t place, const WrittenWord &word) const noex
 bool PhraseFinder::Words::may_fit(size_t place, std::string_view word) const noexcept
 {
 	const WrittenWord &wanted = words[place];
+	if (!wanted.is_dropped) /* no stemmer changes the first letter of such a word */
+		return word.front() == wanted.token.front();
 	if (place + 1 == words.size() && ends_with_prefix)
-		return !wanted.is_dropped || word.starts_with(wanted.whole);
-	return !wanted.is_dropped || word == wanted.token || (is_article(wanted.token) && is_article(word));
+		return word.starts_with(wanted.whole);
+	return word == wanted.token || (is_article(wanted.token) && is_article(word));
 }
 
 } /* namespace vecext::bm25 */

@@ -69,6 +69,10 @@ Typos::Typos(std::string_view word, std::string_view token, const filter::TextOp
 	: word_(word), token_(token), stemmer_(options.tokenizer == filter::Tokenizer::kPrefix ? nullptr : options.stemmer),
 	  characters_(word), edits_(allowed_in(word))
 {
+	for (size_t byte = 0; byte < std::size(is_foreign_); byte++)
+		is_foreign_[byte] = (byte & 0xc0) != 0x80 ? 1 : 0;
+	for (const char byte : word)
+		is_foreign_[static_cast<uint8_t>(byte)] = 0;
 	set_prefix(0);
 }
 
@@ -117,10 +121,19 @@ void Typos::check_memory() const
 		throw std::bad_alloc();
 }
 
+/* Each character that the typed word lacks takes an edit. That rules out most of a vocabulary without decoding it. */
+bool Typos::is_too_foreign(std::string_view word) const noexcept
+{
+	size_t foreign = 0;
+	for (size_t i = 0; i < word.size() && foreign <= edits_; i++)
+		foreign += is_foreign_[static_cast<uint8_t>(word[i])];
+	return foreign > edits_;
+}
+
 /* Two arbitrary edits would turn most short words into others. Slips only leave characters out, or swap them. */
 bool Typos::is_near(std::string_view word) const noexcept
 {
-	if (word.size() + edits_ < characters_.count || word.size() > postings::kWholeWordBytes)
+	if (word.size() + edits_ < characters_.count || is_too_foreign(word) || word.size() > postings::kWholeWordBytes)
 		return false;
 	const Characters other(word);
 	const bool may_be_slips = other.count >= characters_.count && (characters_.mask & ~other.mask) == 0;
@@ -129,9 +142,12 @@ bool Typos::is_near(std::string_view word) const noexcept
 
 bool Typos::accepts_token(std::string_view token) const noexcept
 {
-	if (token == token_ || stemmer_ == nullptr)
-		return token == token_ || is_near(token);
-	if (token.size() + edits_ + 1 < characters_.count || !characters_.is_within(edits_ + 1, Characters(token)))
+	if (stemmer_ == nullptr)
+		return is_near(token) || token == token_;
+	if (token == token_)
+		return true;
+	if (token.size() + edits_ + 1 < characters_.count || is_too_foreign(token.substr(0, token.size() - 1)) ||
+		!characters_.is_within(edits_ + 1, Characters(token)))
 		return false;
 	try {
 		return is_near(token) || has_near_form(token);

@@ -53,6 +53,13 @@ private:
 	WordPageHeader header_;
 };
 
+/* Neighbours differ after a few bytes, which is too soon to pay for a call of memcmp(). */
+bool is_before(std::string_view a, std::string_view b)
+{
+	const auto [in_a, in_b] = std::ranges::mismatch(a, b);
+	return in_b != b.end() && (in_a == a.end() || static_cast<uint8_t>(*in_a) < static_cast<uint8_t>(*in_b));
+}
+
 bool find_word_root(Source &source, Block &root)
 {
 	const Segment &segment = source.segment();
@@ -139,7 +146,7 @@ bool WordCursor::advance(Source &source)
 		if (WordPage(page_).header().height > 0)
 			return true;
 	}
-	return settle(source) && (previous < entry_ || source.corrupt(block_, "the vocabulary is out of order"));
+	return settle(source) && (is_before(previous, entry_) || source.corrupt(block_, "the vocabulary is out of order"));
 }
 
 bool WordCursor::load(Source &source, Block block)

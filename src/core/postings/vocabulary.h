@@ -71,7 +71,7 @@ template <class Use> bool for_each_word(Source &source, std::string_view prefix,
 	Source copied = source.through(copies);
 	WordCursor cursor;
 	bool ok = cursor.seek(copied, prefix);
-	for (; ok && !cursor.entry().empty() && cursor.entry().starts_with(prefix); ok = cursor.advance(copied))
+	for (; ok && !cursor.entry().empty() && has_short_prefix(cursor.entry(), prefix); ok = cursor.advance(copied))
 		use(cursor.entry());
 	return ok;
 }

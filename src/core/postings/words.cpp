@@ -135,13 +135,13 @@ void WordSet::grow()
 
 void WordFilter::collect(std::string_view spelling, WordSet *found) const
 {
-	if (char bytes[kWholeWordBytes]; !inflections.empty() && spelling.starts_with(inflections)) {
+	if (char bytes[kWholeWordBytes]; !inflections.empty() && has_short_prefix(spelling, inflections)) {
 		if (accept_inflected != nullptr && !accept_inflected(context, spelling.substr(1, spelling.find(kStemMark) - 1)))
 			return;
 		if (const std::string_view stem = stem_of(spelling, bytes);
 			!stem.empty() && !(stem.starts_with(prefix) && accept(context, stem)))
 			found->add(stem, 1);
-	} else if (spelling.size() <= kWholeWordBytes && spelling.starts_with(prefix) && accept(context, spelling)) {
+	} else if (spelling.size() <= kWholeWordBytes && has_short_prefix(spelling, prefix) && accept(context, spelling)) {
 		found->add(spelling, 1);
 	}
 }

@@ -81,7 +81,8 @@ void read_synonyms(Relation index, const char *name, bm25::WebQuery &query)
 	size_t entries = 0;
 	lookup.run(statement, keys, [&](HeapTuple row, TupleDesc columns) {
 		const bm25::SynonymRow lists = {entries_of(row, columns, 1), entries_of(row, columns, 2)};
-		if ((entries += lists.words.size()) > kMostSynonymEntries)
+		entries += lists.words.size();
+		if (entries > kMostSynonymEntries)
 			ereport(ERROR, (errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
 							errmsg("the rows of \"%s\" that share a word with the query have more than %d entries",
 								   get_rel_name(table), kMostSynonymEntries)));

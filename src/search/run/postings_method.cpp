@@ -127,7 +127,8 @@ bool PostingsMethod::start_postings(Strategy strategy)
 	stream_->start(options);
 	if ((scope_.needs_null_early && stream_->may_have_null()) || (scope_.needs_nan_early && stream_->may_have_nan()))
 		return false;
-	give_up_at_ = static_cast<int>(strategy) == filter_strategy
+	/* Without a filter, only @@ rejects rows. The table would have it test the same ones, and all others too. */
+	give_up_at_ = static_cast<int>(strategy) == filter_strategy || strategy == kUnfiltered
 					  ? candidates::kInfinity
 					  : static_cast<double>(search_.stats.rows_rejected) + tolerated_rejections(expected, strategy);
 	search_.stats.searches++;
