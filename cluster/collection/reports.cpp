@@ -117,8 +117,11 @@ model::CollectionInfo local_info(const State &state, const IndexBuilds &builds, 
 	model::CollectionInfo info;
 	info.config = state.stored.config;
 	info.warnings = warnings_of(state.stored);
-	if (state.stored.attached)
+	if (state.stored.attached) {
 		info.attached_table = state.stored.attached->relation;
+		for (const auto &index : state.stored.attached->text_indexes)
+			info.attached_texts.push_back(index.first);
+	}
 	info.usage = usage.total();
 	describe_points(state.schema, state.local_points(), state.shards.local().size(), &info);
 	builds.describe(&info);

@@ -96,6 +96,12 @@ template <class Request, class Read> auto watched(Collection &collection, const 
 	}
 }
 
+template <class Stage> bool has_websearch(const Stage &stage)
+{
+	const auto *text = stage.query ? std::get_if<model::TextQuery>(&*stage.query) : nullptr;
+	return (text != nullptr && text->websearch) || std::ranges::any_of(stage.prefetch, has_websearch<model::Prefetch>);
+}
+
 } /* namespace */
 
 Dispatcher::Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<Cluster> cluster,
@@ -254,8 +260,18 @@ std::vector<model::QueryOutcome> Dispatcher::query_batch(const std::string &name
 {
 	if (std::ranges::any_of(batch.requests, inference::has_inputs))
 		return query_texts(name, batch, params);
+	if (std::ranges::any_of(batch.requests, has_websearch<model::QueryRequest>))
+		require_websearch();
 	const auto collection = find_for_read(name, params);
 	return watched(*collection, batch.requests, [&] { return collection->query(batch, finder(params), params); });
+}
+
+/* An older peer would refuse its part too, but with an internal error. */
+void Dispatcher::require_websearch() const
+{
+	if (cluster_ ? !model::all_peers_speak(*cluster_->store().state(), model::kLevelWebsearch)
+				 : !toc_->pool().extension().has_lists)
+		throw model::bad_request("`websearch` needs version 0.4.0 of vecextd and of its extension on all peers");
 }
 
 std::vector<model::QueryOutcome> Dispatcher::query_texts(const std::string &name, model::QueryBatch batch,
@@ -285,6 +301,8 @@ std::vector<model::PointGroup> Dispatcher::query_groups(const std::string &name,
 		embedded.query = std::move(batch.requests.front());
 		return query_groups(name, embedded, rest);
 	}
+	if (has_websearch(request.query))
+		require_websearch();
 	const auto collection = find_for_read(name, params);
 	return watched(*collection, request, [&] { return collection->query_groups(request, finder(params), params); });
 }

@@ -175,6 +175,7 @@ private:
 		const model::ReadParams &params) const;
 	std::shared_ptr<collection::Collection> find_for_read(const std::string &name,
 														  const model::ReadParams &params) const;
+	void require_websearch() const;
 	std::vector<model::QueryOutcome> query_texts(const std::string &name, model::QueryBatch batch,
 												 model::ReadParams params);
 	void prepare_scope(const std::string &name, const model::ReadParams &params);

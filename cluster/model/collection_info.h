@@ -36,6 +36,7 @@ struct CollectionInfo {
 	uint64_t running_builds = 0, failed_builds = 0; /* of indexes of vectors */
 	HardwareUsage usage;
 	std::optional<std::string> attached_table; /* as SQL names it */
+	std::vector<std::string> attached_texts;   /* what `using` can name in a text query */
 };
 
 struct AliasDescription {

@@ -249,7 +249,7 @@ template <class A, Of<TextIndexParams> V> void describe(A &a, V &v)
 {
 	a("tokenizer", v.tokenizer), a("lowercase", v.lowercase), a("ascii_folding", v.ascii_folding);
 	a("phrase_matching", v.phrase_matching), a("min_token_len", v.min_token_len), a("max_token_len", v.max_token_len);
-	a(field_between("tokenizer_version", 1, 2), v.tokenizer_version);
+	a(field_between("tokenizer_version", 1, 3), v.tokenizer_version);
 	a.stopwords("stopwords", v.stopwords), a.stemmer("stemmer", v.stemmer), a.scoring("scoring", v.scoring);
 }
 

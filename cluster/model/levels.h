@@ -23,6 +23,7 @@ inline constexpr uint32_t kLevelGrowth = 6; /* peers without a vote, and more th
 inline constexpr uint32_t kLevelMerge = 6;  /* replicate_points into an active key */
 inline constexpr uint32_t kLevelLists = 7;  /* VectorParams::has_lists; a peer also needs the extension for it */
 inline constexpr uint32_t kLevelRows = 7; /* version 2 of vecext/row_format.h; it leaves the cluster's level as it is */
+inline constexpr uint32_t kLevelWebsearch = 7; /* TextQuery::websearch, and version 3 of the tokenizer */
 
 /* Raises the cluster's level. Throws kBadRequest, naming `feature`, while a peer is older. */
 void require_level(ClusterState *state, uint32_t level, const std::string &feature);

@@ -137,8 +137,14 @@ struct RelevanceFeedbackQuery {
 
 /* BM25 over the payload field that `using` names. The planner checks the bounds. */
 struct TextQuery {
+	/* The options of websearch_to_textquery(). Qdrant lacks them. */
+	struct Websearch {
+		bool all_words = false, typos = false;
+	};
+
 	std::string text;
 	double k = 1.2, b = 0.75;
+	std::optional<Websearch> websearch{}; /* unset: the text has no syntax */
 };
 
 using Query = std::variant<NearestQuery, RecommendQuery, DiscoverQuery, ContextQuery, OrderByQuery, FusionQuery,

@@ -93,11 +93,11 @@ struct VectorSearch {
 	SharedFilter idf_corpus; /* the points that the IDF is counted over */
 };
 
-/* Best first, by BM25. Finds only points that share a token with the query. */
+/* Best first, by BM25. Finds only points that match the query. */
 struct TextSearch {
 	using Answer = std::vector<model::ScoredPoint>;
 
-	std::string field; /* a key of ShardSchema::payload_indexes */
+	std::string field; /* a key of ShardSchema::payload_indexes, or of AttachedTable::text_indexes */
 	model::TextQuery query;
 	SharedFilter filter;
 	uint64_t limit = 0, offset = 0;

@@ -77,6 +77,18 @@ model::FusionQuery decode_dbsf(const Node &node)
 	return fusion;
 }
 
+std::optional<model::TextQuery::Websearch> decode_websearch(const Node &node)
+{
+	model::TextQuery::Websearch options;
+	if (!node.is_object())
+		return node.boolean() ? std::optional(options) : std::nullopt;
+	if (const auto all_words = node.field("all_words"))
+		options.all_words = all_words->boolean();
+	if (const auto typos = node.field("typos"))
+		options.typos = typos->boolean();
+	return options;
+}
+
 model::TextQuery decode_text_query(const Node &node)
 {
 	if (node.is_string())
@@ -84,6 +96,8 @@ model::TextQuery decode_text_query(const Node &node)
 	if (!node.is_object())
 		node.expected("a string or an object with `query`");
 	model::TextQuery query{std::string(node.required("query").text())};
+	if (const auto websearch = node.field("websearch"))
+		query.websearch = decode_websearch(*websearch);
 	if (const auto scoring = node.field("scoring")) {
 		const Node bm25 = scoring->required("bm25");
 		if (const auto k = bm25.field("k"))

@@ -321,6 +321,12 @@ void write_collection_info(JsonWriter &out, const model::CollectionInfo &info)
 	write_creation_time(out, info.config);
 	if (info.attached_table)
 		out.text("attached_table", *info.attached_table);
+	if (!info.attached_texts.empty()) {
+		out.begin_array("attached_texts");
+		for (const std::string &name : info.attached_texts)
+			out.text(name);
+		out.end_array();
+	}
 	out.end_object();
 }
 

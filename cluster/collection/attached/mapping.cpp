@@ -3,6 +3,7 @@
  */
 #include "collection/attached/mapping.h"
 
+#include "collection/attached/text_indexes.h"
 #include "model/json_members.h"
 #include "model/stored_json.h"
 #include "postgres/nul_escape.h"
@@ -117,6 +118,8 @@ struct MappingReader {
 		for (const element column : members::items_of(description["columns"]))
 			if (text_or_empty(column, "name") == table.payload.name)
 				add_indexed_members(column, "");
+		if (const std::optional<element> indexes = members::optional_member(description, "text_indexes"))
+			add_text_indexes(*indexes, &table);
 	}
 
 	void add_column(element json) const

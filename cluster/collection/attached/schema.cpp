@@ -7,6 +7,8 @@
 
 #include <fmt/core.h>
 
+#include "collection/attached/text_indexes.h"
+
 namespace vecext::collection {
 
 namespace {
@@ -167,6 +169,7 @@ BEGIN
 			'config', a.config::text, 'relation', format('%I.%I', a.schema_name, a.table_name),
 			'problem', (qdrant_storage.check_attachment(a)).problem, 'is_view', r.relkind IN ('v', 'm'), 'hides_rows', r.hides_rows,
 			'has_children', r.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = r.oid),
+			'text_indexes', qdrant_storage.text_indexes_of(r.oid),
 			'column_names', ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = r.oid AND attnum > 0 ORDER BY attnum),
 			'columns', (SELECT coalesce(jsonb_agg(c), '[]') FROM qdrant_storage.columns_of(r.oid) c WHERE c.may_select),
 			'indexes', (SELECT coalesce(jsonb_agg(i), '[]') FROM qdrant_storage.indexes_of(r.oid) i)))::text,
@@ -256,7 +259,8 @@ DECLARE
 	item text;
 BEGIN
 	FOR item IN SELECT 'FUNCTION ' || oid::regprocedure FROM pg_proc
-			WHERE pronamespace = 'qdrant_storage'::regnamespace AND proowner <> catalog_owner AND proname IN ('cast_indexes_of', 'columns_of',
+			WHERE pronamespace = 'qdrant_storage'::regnamespace AND proowner <> catalog_owner AND proname IN ('columns_of',
+				'cast_indexes_of', 'text_indexes_of',
 				'indexes_of', 'check_attachment', 'describe_attachments', 'attach_table', 'detach_table', 'attached_tables')
 		UNION ALL SELECT 'TABLE ' || oid::regclass FROM pg_class WHERE relnamespace = 'qdrant_storage'::regnamespace
 			AND relowner <> catalog_owner AND relname IN ('attachments', 'attached_aliases', 'sql_writes')
@@ -270,7 +274,8 @@ END $$;
 
 std::string attachments_script()
 {
-	return fmt::format(kAttachmentTables, kFirstAttachment) + kDescribingFunctions + kAttachingFunctions;
+	return fmt::format(kAttachmentTables, kFirstAttachment) + text_indexes_script() + kDescribingFunctions +
+		   kAttachingFunctions;
 }
 
 } /* namespace vecext::collection */

@@ -302,8 +302,9 @@ struct StateEditor {
 		if (rules.in_cluster && collection.shards.size() > kMostShardsBeforeGrowth)
 			model::require_level(&state, model::kLevelGrowth, "A collection of more than 256 shards");
 		for (const auto &field : collection.fields)
-			if (rules.in_cluster && field.second.schema.text.tokenizer_version)
-				model::require_level(&state, model::kLevelTokenizerVersion, "A text index with `tokenizer_version`");
+			if (const auto version = field.second.schema.text.tokenizer_version; rules.in_cluster && version)
+				model::require_level(&state, *version > 2 ? model::kLevelWebsearch : model::kLevelTokenizerVersion,
+									 "A text index with `tokenizer_version` " + std::to_string(*version));
 		for (const auto &vector : collection.config.vectors)
 			if (rules.in_cluster && vector.second.has_lists)
 				model::require_level(&state, model::kLevelLists, "An index of lists");

@@ -9,6 +9,7 @@
 #include "collection/query/formula/number_text.h"
 #include "model/config_fields.h"
 #include "model/error.h"
+#include "shard/attached/table.h"
 
 namespace vecext::collection::queries {
 
@@ -37,12 +38,29 @@ void check_scoring_index(const std::string &field, const model::PayloadFieldSche
 								 "` does not score: create it again with `\"scoring\": true`");
 }
 
+void check_attached_index(const std::string &field, const shard::AttachedTable &table)
+{
+	if (table.text_indexes.contains(field))
+		return;
+	std::string known;
+	for (const auto &index : table.text_indexes)
+		known += (known.empty() ? ". It has one for `" : ", `") + index.first + "`";
+	throw model::wrong_input(
+		"The table " + table.relation + " has no inverted index of texts for `" + field + "`" +
+		(known.empty() ? ". Create one with CREATE INDEX ON " + table.relation + " USING inverted (column)" : known));
+}
+
 } /* namespace */
 
 TextStep text_step(const model::TextQuery &query, const std::string &field, const shard::ShardSchema &schema)
 {
 	if (field.empty())
 		throw model::wrong_input("A text query needs `using`, the name of a payload field with a text index");
+	if (schema.shape.attached) {
+		check_attached_index(field, *schema.shape.attached);
+		check_bm25_parameters(query);
+		return {field, query};
+	}
 	const model::PayloadFieldSchema *index = schema.payload_index(field);
 	check_scoring_index(field, index);
 	check_bm25_parameters(query);

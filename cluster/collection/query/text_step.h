@@ -15,7 +15,8 @@ struct TextStep {
 	model::TextQuery query;
 };
 
-/* Throws wrong_input for parameters out of bounds, and unless `field` has a text index with scoring. */
+/* Throws wrong_input for parameters out of bounds, and unless `field` has a text index with scoring, or is one
+ * of an attached table's text indexes. */
 TextStep text_step(const model::TextQuery &query, const std::string &field, const shard::ShardSchema &schema);
 
 } /* namespace vecext::collection::queries */

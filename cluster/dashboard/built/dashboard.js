@@ -2282,7 +2282,8 @@ ${end}`);
   }
   function targetsOf(info) {
     const scored = Object.entries(info.payload_schema).filter(([, index]) => index.params?.scoring);
-    return [...vectorsOf(info), ...scored.map(([name]) => ({ kind: "text", name }))];
+    const texts = info.attached_texts ?? scored.map(([name]) => name);
+    return [...vectorsOf(info), ...texts.map((name) => ({ kind: "text", name }))];
   }
   function shapeOf(target) {
     if (target.kind === "text") return "BM25";
@@ -7928,12 +7929,17 @@ ${end}`);
     sparse: ["Point", "Vector", "Text"],
     text: ["Text"]
   };
+  var MATCHES = [
+    ["any", "Any word"],
+    ["all", "All words"],
+    ["plain", "Plain words"]
+  ];
   var isApproximate = (target) => "params" in target;
-  function exampleOf2(mode, text2, model) {
+  function exampleOf2(mode, text2, model, websearch) {
     if (!text2.trim())
       throw new Error(`Enter ${{ Point: "the id of a point", Vector: "a vector", Text: "some words" }[mode]} first.`);
     if (mode === "Point") return { id: parseId(text2) };
-    return mode === "Text" ? { text: text2, model } : { vector: parse(/^\s*[[{]/.test(text2) ? text2 : `[${text2}]`) };
+    return mode === "Text" ? { text: text2, model, websearch } : { vector: parse(/^\s*[[{]/.test(text2) ? text2 : `[${text2}]`) };
   }
   async function randomId({ path, info }, target) {
     const { filter, shard_key } = scope(), must = [{ has_vector: target.name }, ...filter ? [filter] : []];
@@ -7964,12 +7970,13 @@ ${end}`);
     const [limit, setLimit] = s2(String(Math.min(10, limits.results))), [ef, setEf] = s2(""), [error, setError] = s2();
     const models = useFeatures(0).inference_models, [typedModel, setModel] = s2();
     const target = targets[place] ?? first, model = models && isApproximate(target) ? typedModel ?? models[0] ?? "" : void 0, modes = MODES[model === void 0 ? target.kind : "sparse"], mode = modes.includes(wanted) ? wanted : modes[0];
+    const [match, setMatch] = s2("any"), websearch = target.kind === "text" && match !== "plain" ? { all_words: match === "all", typos: true } : void 0;
     const setText = (text2) => setTexts({ ...texts, [mode]: text2 });
     const ask = (text2) => {
       try {
         onAsk({
           target,
-          example: exampleOf2(mode, text2, model),
+          example: exampleOf2(mode, text2, model, websearch),
           limit: Number(limit),
           ef: isApproximate(target) && Number(ef) || void 0
         });
@@ -8012,7 +8019,7 @@ ${end}`);
               Input,
               {
                 value: texts[mode],
-                placeholder: mode === "Point" ? "A number or a UUID" : model === void 0 ? "Ranked by BM25" : "A sentence or a question",
+                placeholder: mode === "Point" ? "A number or a UUID" : websearch ? 'words "a phrase" -without prefix*' : model === void 0 ? "Ranked by BM25" : "A sentence or a question",
                 onChange: setText
               }
             ) }),
@@ -8020,6 +8027,7 @@ ${end}`);
               /* @__PURE__ */ a4(Input, { required: true, list: "models", value: model, onChange: setModel }),
               /* @__PURE__ */ a4("datalist", { id: "models", children: models?.map((name) => /* @__PURE__ */ a4("option", { value: name }, name)) })
             ] }),
+            target.kind === "text" && /* @__PURE__ */ a4(Field, { label: "Match", children: /* @__PURE__ */ a4(Select, { value: match, options: MATCHES, onChange: setMatch }) }),
             /* @__PURE__ */ a4(Field, { label: "Limit", children: /* @__PURE__ */ a4(NumberInput, { required: true, value: limit, max: Math.min(1e3, limits.results), onChange: setLimit }) }),
             isApproximate(target) && /* @__PURE__ */ a4(Field, { label: "hnsw_ef", children: /* @__PURE__ */ a4(NumberInput, { value: ef, max: limits.ef, placeholder: "default", onChange: setEf }) })
           ] }),
@@ -9071,6 +9079,7 @@ ${end}`);
   function queryOf({ target, example }) {
     if ("id" in example) return example.id;
     if ("vector" in example) return example.vector;
+    if (example.websearch) return { text: { query: example.text, websearch: example.websearch } };
     return { text: example.text, model: target.kind === "text" ? void 0 : example.model ?? TEXT_MODEL };
   }
   function efOf({ target, exact, ef, limit }, info) {
@@ -9187,7 +9196,23 @@ ${end}`);
     const text2 = literal(example.text);
     return target.kind === "text" ? `models.TextQuery(text=${text2})` : `models.Document(text=${text2}, model=${literal(example.model ?? TEXT_MODEL)})`;
   }
+  function plainRequest(url, collection, request, hasKey) {
+    return [
+      ...hasKey ? ["import os", ""] : [],
+      "import httpx",
+      "",
+      "# The method query_points of Qdrant's client lacks the option websearch.",
+      "response = httpx.post(",
+      `    ${literal(`${url}${pathOf(collection)}/points/query`)},`,
+      ...hasKey ? ['    headers={"api-key": os.environ["QDRANT_API_KEY"]},'] : [],
+      `    json=${literal(bodyOf(request))},`,
+      ")",
+      'for point in response.raise_for_status().json()["result"]["points"]:',
+      '    print(point["id"], point["score"], point["payload"])'
+    ].join("\n");
+  }
   function python(url, collection, request, hasKey) {
+    if ("text" in request.example && request.example.websearch) return plainRequest(url, collection, request, hasKey);
     const { target, example, filter, shard_key, limit, ef, exact } = request, { origin, pathname, port } = new URL(url);
     const connection = [
       `url=${literal(origin)}`,
@@ -9332,6 +9357,8 @@ ${end}`);
   function sqlObstacle({ target, example, shard_key }) {
     if ("text" in example && example.model)
       return "SQL cannot call the model. Search by a point or a vector to get a statement.";
+    if ("text" in example && example.websearch)
+      return 'Phrases, prefixes and typos need the index of each shard. Match "Plain words" to get a statement.';
     if (shard_key !== void 0)
       return "The view of a collection has no shard keys. Choose all shard keys to get a statement.";
     return "params" in target && target.params.size > MOST_DIMENSIONS ? "Vectors of more than 16,000 dimensions are stored in pieces, which no single operator compares." : void 0;

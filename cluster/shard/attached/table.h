@@ -79,6 +79,11 @@ struct FieldPlace {
 	std::string rest;                       /* of the path, behind the column's key: "", ".a" or "[].a" */
 };
 
+struct AttachedTextIndex {
+	std::string relation; /* quoted, with its schema */
+	std::string texts;    /* what it holds, in terms of TableShape::subquery() */
+};
+
 std::string_view first_key(std::string_view path);
 
 struct AttachedTable {
@@ -96,6 +101,8 @@ struct AttachedTable {
 	AttachedColumn payload;                     /* without a name if there is none */
 	std::map<std::string, std::string> indexes; /* names, by a vector's column or a payload index's suffix */
 	std::set<std::string> column_names;         /* also of those that qdrant_api may not select */
+	/* By what a query's `using` calls them: the column, or for several columns the index. */
+	std::map<std::string, AttachedTextIndex> text_indexes;
 
 	bool has_payload_column() const { return !payload.name.empty(); }
 	const AttachedColumn &vector(const std::string &alias) const;

@@ -20,7 +20,7 @@ std::string token_parameters(model::PayloadFieldSchema schema);
 /* What follows the table in CREATE INDEX for a field with `scoring`. */
 std::string scoring_index_definition(const std::string &path, const model::PayloadFieldSchema &schema);
 
-/* Finds only points that share a token with the query. The distance is minus the score. */
+/* Finds only points that match the query. The distance is minus the score. */
 SearchSql text_search_sql(const ShardSchema &schema, const std::string &table, const TextSearch &search,
 						  postgres::Parameters *parameters);
 

@@ -217,6 +217,11 @@ void encode_details(const TextSearch &search, pb::Read *read)
 	message->set_text(search.query.text);
 	message->set_k(search.query.k);
 	message->set_b(search.query.b);
+	if (const auto &websearch = search.query.websearch) {
+		read->set_kind(pb::Read::WEBSEARCH);
+		message->set_all_words(websearch->all_words);
+		message->set_typos(websearch->typos);
+	}
 	encode_any_search(search, read->mutable_search());
 }
 
@@ -225,6 +230,8 @@ void decode_details(const pb::Read &read, TextSearch *search)
 	const pb::TextQuery &message = read.text();
 	search->field = message.field();
 	search->query = {message.text(), message.k(), message.b()};
+	if (read.kind() == pb::Read::WEBSEARCH)
+		search->query.websearch = {message.all_words(), message.typos()};
 	decode_any_search(read.search(), search);
 }
 
@@ -406,6 +413,7 @@ ReadRequest decode_read(const pb::Read &message)
 	case pb::Read::CHANGES:
 		return decode_read_as<ChangesRead>(message);
 	case pb::Read::TEXT_SEARCH:
+	case pb::Read::WEBSEARCH:
 		return decode_read_as<TextSearch>(message);
 	case pb::Read::ROWS:
 		return decode_read_as<RowRead>(message);

@@ -217,3 +217,42 @@ def test_no_request_fails_during_migrations(node, sql):
             done.set()
         for one in clients:
             one.result()
+
+
+def test_text_queries_use_the_tables_indexes(node, sql):
+    sql("""CREATE TABLE posts (id int PRIMARY KEY, title varchar(40), body text, tags text[], v vector(2));
+        INSERT INTO posts SELECT i, 'filler', 'text ' || i FROM generate_series(10, 3000) i;
+        INSERT INTO posts VALUES (1, 'Red wine', 'A car', '{dry,old}'), (2, 'Wine', 'Red availability', '{sweet}');
+        CREATE TABLE alike AS SELECT '{car,automobile}'::text[] AS words; GRANT SELECT ON alike TO qdrant_api;
+        CREATE INDEX by_body ON posts USING inverted (body text_bm25_ops (parameters = '{"language": "en"}'))
+            WITH (synonyms = alike);
+        CREATE INDEX by_tags ON posts USING inverted (tags);
+        CREATE INDEX "it's both" ON posts USING inverted ((ARRAY[title, body]) text_array_bm25_ops (weights = '[3, 1]'));
+        CREATE INDEX cast_title ON posts USING inverted ((ARRAY[title::text, body]));
+        CREATE INDEX ON posts USING inverted (lower(title)); CREATE INDEX ON posts USING inverted (title) WHERE id > 1;
+        ANALYZE posts""")
+    api = attach(node, sql, "posts")
+    same(api.info()["attached_texts"], ["body", "cast_title", "it's both", "tags"])
+
+    def search(using, typed, **options):
+        return {"using": using, "query": {"text": {"query": typed} | options}}
+
+    for request, index, wanted in (
+        (search("body", "cars -red"), "by_body", [1, 2]),
+        (search("body", "automobile", websearch=True), "by_body", [1]),
+        (search("body", "availbility", websearch={"typos": True}), "by_body", [2]),
+        (search("tags", "sw*", websearch=True), "by_tags", [2]),
+        (search("it's both", "red"), "s both", [1, 2]),
+        (search("cast_title", '"red wine"', websearch=True), "cast_title", [1]),
+        (search("it's both", "red") | {"filter": equal("title", "Wine")}, "s both", [2]),
+    ):
+        same([point["id"] for point in api("/points/query", request)["points"]], wanted, request)
+        plan = json.dumps(api("/inspect/query", request))
+        assert re.search(f'"Index( Name)?": "[^"]*{index}', plan), plan
+    api.refuses(400, "no inverted index of texts for `title`", "POST", "/points/query", search("title", "red"))
+
+    sql("ALTER TABLE posts ENABLE ROW LEVEL SECURITY; CREATE POLICY first ON posts USING (id = 1)")
+    mistyped = search("body", "cars availbility", websearch={"typos": True})
+    api.refuses(403, "row-level security", "POST", "/points/query", mistyped)
+    sql("ALTER INDEX by_body SET (share_statistics = on)")
+    same([point["id"] for point in api("/points/query", mistyped)["points"]], [1])

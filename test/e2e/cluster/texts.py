@@ -1,4 +1,4 @@
-"""Replicas with different histories rank texts alike, and a text index can choose its tokens.
+"""Replicas with different histories rank texts alike, a text index can choose its tokens, and queries have a syntax.
 
 Each peer reads its own replica, so comparing the peers compares these.
 """
@@ -87,5 +87,39 @@ def test_tokenizer_version_finds_chinese_japanese_korean_and_numbers(peers: list
             tap.same(ids({"filter": {"must": condition}}), wanted, f"a filter for {words} in {field}")
     schema = peers[1].get(path)["payload_schema"]
     tap.same([schema[field]["params"].get("tokenizer_version", "none") for field in ("old", "new")], ["none", 2])
-    refusal = peers[0].request("PUT", f"{path}/index", text_index("new", tokenizer_version=3))
-    tap.same((refusal.status, "tokenizer_version: value 3" in refusal.error), (422, True), refusal)
+    refusal = peers[0].request("PUT", f"{path}/index", text_index("new", tokenizer_version=4))
+    tap.same((refusal.status, "tokenizer_version: value 4" in refusal.error), (422, True), refusal)
+
+
+def test_websearch_reads_what_people_type_on_all_shards(peers: list[Peer]) -> None:
+    path = "/collections/box"
+    peers[0].put(path, {"vectors": {}, "shard_number": 4})
+    english = {"stopwords": "english", "stemmer": {"type": "snowball", "language": "english"}, "tokenizer_version": 3}
+    peers[0].put(f"{path}/index?wait=true", text_index("body", **english))
+    bodies = ("red wine", "wine, red", "red availability", "C++ at 10.0.1.2", "C at 10.2.0.1", "she won")
+    points = [{"id": i, "vector": {}, "payload": {"body": body}} for i, body in enumerate(bodies * 4)]
+    peers[0].put(f"{path}/points?wait=true", {"points": points})
+
+    def search(typed: str, websearch: object) -> dict[str, Any]:
+        return {"query": {"text": {"query": typed, "websearch": websearch}}, "using": "body", "limit": 99}
+
+    for typed, websearch, wanted in (
+        ('"red wine"', True, {0}),
+        ('"red wine"', False, {0, 1, 2}),
+        ("red -wine", {}, {2}),
+        ("availabili* won", True, {2, 5}),
+        ("red availbility", {"all_words": True}, set()),
+        ("red availbility", {"all_words": True, "typos": True}, {2}),
+        ("c++", True, {3}),
+        ("10.2.0.1", True, {4}),
+        ("'); -- \" \0", True, set()),
+    ):
+        request = search(typed, websearch)
+        fused = {"prefetch": request, "query": {"fusion": "rrf"}, "limit": 99}
+        own_statistics = request | {"params": {"idf": {"corpus": {"must": {"has_id": [0, 1, 2]}}}}}
+        for peer, body in zip((*peers, peers[0]), (request, fused, own_statistics), strict=True):
+            found = sorted(hit["id"] for hit in peer.post(f"{path}/points/query", body)["points"])
+            tap.same(found, [i for i in range(len(points)) if i % len(bodies) in wanted], body)
+    for request, naming in ((search("a", "yes"), "boolean"), (search("x* " * 257, True), "256 phrases")):
+        refusal = peers[1].request("POST", f"{path}/points/query", request)
+        tap.same((refusal.status, naming in refusal.error), (400, True), refusal)

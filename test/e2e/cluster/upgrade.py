@@ -56,6 +56,14 @@ def tokenizer_is_refused(application, old_peer):
     assert answer.status == 400 and str(old_peer.id) in answer.error, answer
 
 
+def websearch_is_refused(application):
+    query = {"query": {"text": {"query": '"red wine"', "websearch": True}}, "using": "news"}
+    index = {"field_name": "news", "field_schema": {"type": "text", "tokenizer_version": 3}}
+    for method, route, body, naming in (("POST", "points/query", query, "0.4.0"), ("PUT", "index", index, "level 7")):
+        answer = application.peers[0].request(method, f"{application.collection.path}/{route}", body)
+        assert answer.status == 400 and naming in answer.error, answer
+
+
 def rewrite_is_refused(application, old_peer):
     source, target, *_ = application.collection.roles()
     request = {"replicate_shard": {"shard_id": 0, "from_peer_id": source.id, "to_peer_id": target.id}}
@@ -166,6 +174,7 @@ def main():
                 cluster.case(f"SQL on {peer} reaches both versions", count_is_whole, peer)
             cluster.case("reports and transactions work beside an older peer", reports_need_no_new_peer, first)
             cluster.case("a search with a target recall reaches both versions", targets_are_accepted, peers)
+            cluster.case("websearch and tokenizer 3 are refused beside an older peer", websearch_is_refused, app)
             cluster.case("a vector on disk gets a graph beside an older peer", lists_wait_for_all_peers, peers)
             cluster.case("shards fail over together beside an older peer", peer_is_given_up, peers)
             cluster.case("the last peer is upgraded", roll, app, peers[2:], new)

@@ -1,6 +1,8 @@
 # document_scenes.py: the sample data, a collection as LangChain writes it, and backups.
 
+import os
 import random
+import subprocess
 import uuid
 
 import tap
@@ -27,6 +29,15 @@ def sample_data(browser, node):
     browser.type("Words", "lentil soup with lemon")
     browser.press(Keys.ENTER)
     assert browser.find(".hits .title").text.startswith("Lentil soup with lemon.")
+    browser.choose("Match", "All words")
+    browser.type("Words", 'lnetil "soup with" lem* -chicken')
+    browser.press(Keys.ENTER)
+    browser.until(lambda: {it[:22] for it in browser.texts(".hits .title")} == {"Lentil soup with lemon"}, "one dish")
+    browser.click("Code")
+    browser.click("Python")
+    program = browser.until(lambda: [it for it in browser.texts(".code pre") if "httpx" in it], "the program")[0]
+    assert "Lentil soup with lemon" in subprocess.check_output([os.environ["CLIENT_PYTHON"], "-c", program], text=True)
+    browser.click("curl")
     browser.driver.get("about:blank")
     node.delete("/collections/sample_recipes")
 

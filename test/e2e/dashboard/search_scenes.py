@@ -135,6 +135,8 @@ def code_runs(browser, node):
         next(option for option in options if option.text.startswith(f"{using} (")).click()
         browser.click(kind, ".segments button")
         browser.type({"Point": "Id of the point", "Vector": "Vector", "Text": "Words"}[kind], example)
+        if any(option.text == f"{using} (BM25)" for option in options):  # only these have an SQL statement
+            browser.choose("Match", "Plain words")
         browser.click("Search", "button")
         if collection == "shop":  # only this one is large enough for an approximate search, which may miss points
             browser.choose("Way of searching", "Exact only")

@@ -36,7 +36,8 @@ export function vectorsOf(info: CollectionInfo): Target[] {
 
 export function targetsOf(info: CollectionInfo): Target[] {
 	const scored = Object.entries(info.payload_schema).filter(([, index]) => index.params?.scoring);
-	return [...vectorsOf(info), ...scored.map(([name]): Target => ({ kind: "text", name }))];
+	const texts = info.attached_texts ?? scored.map(([name]) => name);
+	return [...vectorsOf(info), ...texts.map((name): Target => ({ kind: "text", name }))];
 }
 
 export function shapeOf(target: Target): string {

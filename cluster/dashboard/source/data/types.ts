@@ -26,6 +26,7 @@ export type CollectionInfo = {
 	optimizer_status: "ok" | { error: string };
 	points_count: number;
 	attached_table?: string;
+	attached_texts?: string[];
 	payload_schema: Record<string, PayloadIndex>;
 	config: {
 		params: {

@@ -1,6 +1,7 @@
 // python.ts: a search as a program for Qdrant's Python client.
+import { pathOf } from "../data/collection";
 import { isObject, stringify } from "../data/json";
-import { type SearchRequest, TEXT_MODEL } from "./request";
+import { bodyOf, type SearchRequest, TEXT_MODEL } from "./request";
 
 const WORDS = new Map<unknown, string>([
 	[true, "True"],
@@ -20,7 +21,25 @@ function queryOf({ target, example }: SearchRequest): string {
 		: `models.Document(text=${text}, model=${literal(example.model ?? TEXT_MODEL)})`;
 }
 
+/** For a request that the client's models cannot express. The client depends on httpx. */
+function plainRequest(url: string, collection: string, request: SearchRequest, hasKey: boolean): string {
+	return [
+		...(hasKey ? ["import os", ""] : []),
+		"import httpx",
+		"",
+		"# The method query_points of Qdrant's client lacks the option websearch.",
+		"response = httpx.post(",
+		`    ${literal(`${url}${pathOf(collection)}/points/query`)},`,
+		...(hasKey ? ['    headers={"api-key": os.environ["QDRANT_API_KEY"]},'] : []),
+		`    json=${literal(bodyOf(request))},`,
+		")",
+		'for point in response.raise_for_status().json()["result"]["points"]:',
+		'    print(point["id"], point["score"], point["payload"])',
+	].join("\n");
+}
+
 export function python(url: string, collection: string, request: SearchRequest, hasKey: boolean): string {
+	if ("text" in request.example && request.example.websearch) return plainRequest(url, collection, request, hasKey);
 	const { target, example, filter, shard_key, limit, ef, exact } = request,
 		{ origin, pathname, port } = new URL(url);
 	const connection = [

@@ -3,7 +3,9 @@ import { limitsOf, type Target } from "../data/collection";
 import type { Json } from "../data/json";
 import type { CollectionInfo, PointId } from "../data/types";
 
-export type Example = { id: PointId } | { vector: Json } | { text: string; model?: string };
+/** With it, a text index reads phrases, exclusions and prefixes. */
+export type Websearch = { all_words: boolean; typos: boolean };
+export type Example = { id: PointId } | { vector: Json } | { text: string; model?: string; websearch?: Websearch };
 export type SearchRequest = {
 	target: Target;
 	example: Example;
@@ -20,6 +22,7 @@ export const TEXT_MODEL = "Qdrant/bm25";
 function queryOf({ target, example }: SearchRequest): Json {
 	if ("id" in example) return example.id;
 	if ("vector" in example) return example.vector;
+	if (example.websearch) return { text: { query: example.text, websearch: example.websearch } };
 	return { text: example.text, model: target.kind === "text" ? undefined : (example.model ?? TEXT_MODEL) };
 }
 

@@ -79,6 +79,8 @@ function textRanking({ target, example }: SearchRequest, info: CollectionInfo, {
 export function sqlObstacle({ target, example, shard_key }: SearchRequest): string | undefined {
 	if ("text" in example && example.model)
 		return "SQL cannot call the model. Search by a point or a vector to get a statement.";
+	if ("text" in example && example.websearch)
+		return 'Phrases, prefixes and typos need the index of each shard. Match "Plain words" to get a statement.';
 	if (shard_key !== undefined)
 		return "The view of a collection has no shard keys. Choose all shard keys to get a statement.";
 	return "params" in target && target.params.size > MOST_DIMENSIONS

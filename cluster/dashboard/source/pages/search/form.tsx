@@ -22,7 +22,7 @@ import { scope } from "../../filter/scope";
 import { Editor } from "../../parts/code";
 import { Button, Field, Input, NumberInput, Segments, Select } from "../../parts/controls";
 import { Card, Notice } from "../../parts/layout";
-import type { Example, SearchRequest } from "../../snippets/request";
+import type { Example, SearchRequest, Websearch } from "../../snippets/request";
 import { randomVector } from "../points/add";
 
 type Mode = "Point" | "Vector" | "Text";
@@ -34,13 +34,18 @@ const MODES: Record<Target["kind"], [Mode, ...Mode[]]> = {
 	sparse: ["Point", "Vector", "Text"],
 	text: ["Text"],
 };
+const MATCHES = [
+	["any", "Any word"],
+	["all", "All words"],
+	["plain", "Plain words"],
+] as const;
 export const isApproximate = (target: Target) => "params" in target;
 
-function exampleOf(mode: Mode, text: string, model?: string): Example {
+function exampleOf(mode: Mode, text: string, model?: string, websearch?: Websearch): Example {
 	if (!text.trim())
 		throw new Error(`Enter ${{ Point: "the id of a point", Vector: "a vector", Text: "some words" }[mode]} first.`);
 	if (mode === "Point") return { id: parseId(text) };
-	return mode === "Text" ? { text, model } : { vector: parse(/^\s*[[{]/.test(text) ? text : `[${text}]`) };
+	return mode === "Text" ? { text, model, websearch } : { vector: parse(/^\s*[[{]/.test(text) ? text : `[${text}]`) };
 }
 
 export async function randomId({ path, info }: Collection, target: Target): Promise<string> {
@@ -89,12 +94,14 @@ export function SearchForm({
 		model = models && isApproximate(target) ? (typedModel ?? models[0] ?? "") : undefined,
 		modes = MODES[model === undefined ? target.kind : "sparse"],
 		mode = modes.includes(wanted) ? wanted : modes[0];
+	const [match, setMatch] = useState<(typeof MATCHES)[number][0]>("any"),
+		websearch = target.kind === "text" && match !== "plain" ? { all_words: match === "all", typos: true } : undefined;
 	const setText = (text: string) => setTexts({ ...texts, [mode]: text });
 	const ask = (text: string) => {
 		try {
 			onAsk({
 				target,
-				example: exampleOf(mode, text, model),
+				example: exampleOf(mode, text, model, websearch),
 				limit: Number(limit),
 				ef: (isApproximate(target) && Number(ef)) || undefined,
 			});
@@ -139,9 +146,11 @@ export function SearchForm({
 								placeholder={
 									mode === "Point"
 										? "A number or a UUID"
-										: model === undefined
-											? "Ranked by BM25"
-											: "A sentence or a question"
+										: websearch
+											? 'words "a phrase" -without prefix*'
+											: model === undefined
+												? "Ranked by BM25"
+												: "A sentence or a question"
 								}
 								onChange={setText}
 							/>
@@ -155,6 +164,11 @@ export function SearchForm({
 									<option key={name} value={name} />
 								))}
 							</datalist>
+						</Field>
+					)}
+					{target.kind === "text" && (
+						<Field label="Match">
+							<Select value={match} options={MATCHES} onChange={setMatch} />
 						</Field>
 					)}
 					<Field label="Limit">
