@@ -3,6 +3,7 @@
 
 server=$WORK/bench-server
 peer_server=$WORK/bench-pgvector
+earlier_server=$WORK/bench-before
 chroot=build/pgvector
 
 # Measuring in the background would take CPU time, and change the default effort in the middle of a run.
@@ -37,6 +38,17 @@ start_peer_server() {
 
 remove_peer_server() { STAGE_BIN=$PGVECTOR_BIN test/harness/server.sh remove "$peer_server"; }
 
+# Sets earlier_address.
+# shellcheck disable=SC2034 # a scenario reads it
+start_earlier_server() {
+	say "starting the earlier vecext from $BEFORE_BIN"
+	remove_earlier_server
+	server_settings | STAGE_BIN=$BEFORE_BIN xargs test/harness/server.sh start "$earlier_server"
+	earlier_address=$(eval "$(test/harness/server.sh env "$earlier_server")" && echo "host=$PGHOST dbname=postgres")
+}
+
+remove_earlier_server() { STAGE_BIN=$BEFORE_BIN test/harness/server.sh remove "$earlier_server"; }
+
 start_chroot() {
 	local address
 	say "starting pgvector's server in $chroot"
@@ -51,6 +63,7 @@ stop_servers() {
 	server_runs=
 	test/harness/server.sh remove "$server"
 	[ -z "$PGVECTOR_BIN" ] || remove_peer_server
+	[ -z "$BEFORE_BIN" ] || remove_earlier_server
 	[ "$PGVECTOR" != chroot ] || bench/peer/pgvector-chroot remove "$chroot"
 	[ -z "${huge_pages_before:-}" ] || echo "$huge_pages_before" >/proc/sys/vm/nr_hugepages
 }

@@ -22,6 +22,15 @@ scenario_searchpage() {
 		--queries $(((QUERIES + 4) / 5))
 }
 
+## searchbox         typos, keystrokes, identifiers, headlines and ranks, beside Tantivy, tsquery and BEFORE_BIN
+scenario_searchbox() {
+	install_requirements bench/text
+	start_server
+	[ -z "$BEFORE_BIN" ] || start_earlier_server
+	PGDATABASE=bench_vecext python bench/text/search_box.py --seed "$SEED" --rounds "$ROUNDS" --data "$DATA" \
+		--queries "$QUERIES" --before "${earlier_address:-}"
+}
+
 ## pagequeries       counts, boosts, joins and policies beside the plain top ten, at 20,000 and 200,000 rows
 scenario_pagequeries() {
 	install_requirements bench/text

@@ -35,6 +35,12 @@ def descriptions(lists: Path, language: str) -> list[str]:
     return sorted({" ".join(text.replace("\n .\n", "\n").split()) for text in found})
 
 
+def summaries(lists: Path) -> dict[str, str]:
+    """Each distinct English description without its first line, and that line."""
+    found = re.findall(r"^Description-en: (.*)((?:\n .*)+)", read(lists, "*_Translation-en*"), re.MULTILINE)
+    return {" ".join(text.replace("\n .\n", "\n").split()): summary for summary, text in found}
+
+
 def files(lists: Path) -> Iterator[tuple[str, str]]:
     """Yields the path and the package of each file."""
     wanted = (f"Acquire::IndexTargets::deb::Contents-deb::{setting}" for setting in CONTENTS)
