@@ -82,7 +82,7 @@ bm25::TextQuery query_of_shards(const RemoteTable &table, std::string_view value
 		add_counts(row.field(1).value_or(""), sums);
 	}
 	if (!sums.empty())
-		bm25::apply_statistics({sums[0], sums[1]}, sums.data() + 2, &query);
+		types::run_in_core([&] { bm25::apply_statistics({sums[0], sums[1]}, sums.data() + 2, &query); });
 	return query;
 }
 
