@@ -37,7 +37,9 @@ SELECT is(hits(to_textquery('automobile', 'words')), '{red automobile}', 'to_tex
 
 INSERT INTO same SELECT ARRAY['herd', 'flock' || i] FROM generate_series(1, 200) i;
 SELECT is(jsonb_array_length(ask('herd')::text::jsonb #> '{variants,herd}'), 32, 'a word has at most 32 synonyms');
-INSERT INTO same VALUES (array_fill('herd'::text, '{100000}'));
+INSERT INTO same VALUES (array_fill('herd'::text, '{50000}'));
+SELECT lives_ok($$SELECT ask(repeat('herd ', 64))$$, 'a row that repeats itself takes no quadratic time');
+INSERT INTO same VALUES (array_fill('herd'::text, '{50000}'));
 SELECT throws_ok($$SELECT ask('herd')$$, '54000', NULL, 'too many entries are refused');
 DELETE FROM same WHERE words[1] = 'herd';
 CREATE INDEX same_words ON same USING inverted (words text_array_bm25_ops (parameters = '{"language": "english"}'));

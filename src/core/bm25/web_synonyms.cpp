@@ -23,6 +23,19 @@ bool is_same_word(const WrittenWord &a, const WrittenWord &b)
 	return a.token == b.token && a.is_dropped == b.is_dropped && a.signs == b.signs && a.has_minus == b.has_minus;
 }
 
+/* The entries that can become synonyms: one more than a word can have, because it may be among them. */
+SynonymRow first_entries(const SynonymRow &row, Arena arena)
+{
+	const auto copy = [arena](std::span<const std::string_view> list) {
+		const size_t count = std::min<size_t>(list.size(), kMostVariants + 1);
+		const std::span copies(arena.allocate<std::string_view>(count), count);
+		for (size_t i = 0; i < copies.size(); i++)
+			copies[i] = list[i].size() <= kMostEntryBytes ? copy_to(arena, list[i]) : "";
+		return copies;
+	};
+	return {copy(row.words), copy(row.also_finds)};
+}
+
 } /* namespace */
 
 std::span<WeightedToken> WebQuery::synonym_keys()
@@ -45,16 +58,23 @@ std::span<WeightedToken> WebQuery::synonym_keys()
 
 void WebQuery::add_synonyms(const SynonymRow &row, Arena scratch)
 {
-	for (size_t entry = 0; entry < row.words.size(); entry++) {
+	constexpr uint32_t kMostMatches = 2 * kMostKeyWords; /* more come only from a row that repeats itself */
+	SynonymRow kept = {};
+	uint32_t matches = 0;
+	for (size_t entry = 0; entry < row.words.size() && matches < kMostMatches; entry++) {
 		if (row.words[entry].size() > kMostEntryBytes)
 			continue;
 		const std::span<const WrittenWord> words = written_words(*tokens_, row.words[entry], UINT32_MAX, scratch);
 		if (std::ranges::all_of(words, &WrittenWord::is_dropped))
 			continue;
-		for (uint32_t first = 0; first + words.size() <= key_words_.size(); first++)
-			if (std::ranges::equal(words, std::span(&key_words_[first], words.size()), is_same_word, {},
-								   &KeyWord::word))
-				add_synonyms_of(first, static_cast<uint32_t>(words.size()), row, entry);
+		for (uint32_t first = 0; first + words.size() <= key_words_.size(); first++) {
+			if (!std::ranges::equal(words, std::span(&key_words_[first], words.size()), is_same_word, {},
+									&KeyWord::word))
+				continue;
+			matches++;
+			kept = kept.words.empty() ? first_entries(row, arena_) : kept;
+			add_synonyms_of(first, static_cast<uint32_t>(words.size()), kept, entry);
+		}
 	}
 }
 
@@ -68,11 +88,11 @@ void WebQuery::add_synonyms_of(uint32_t first_word, uint32_t words, const Synony
 	};
 	if (cuts_an_item || std::any_of(&items_[first], &items_[last] + 1, interrupts))
 		return;
-	uint32_t added = 0;
-	for (const std::span<const std::string_view> list : {row.words, row.also_finds})
-		for (const std::string_view &text : list)
-			if (&text != &row.words[entry] && text.size() <= kMostEntryBytes && added++ < kMostVariants)
-				synonyms_.push_back({first, last - first + 1, copy_to(arena_, text)});
+	for (size_t i = 0; i < row.words.size() + row.also_finds.size(); i++) {
+		const std::string_view text = i < row.words.size() ? row.words[i] : row.also_finds[i - row.words.size()];
+		if (!text.empty() && (i != entry || i >= row.words.size()))
+			synonyms_.push_back({first, last - first + 1, text});
+	}
 	/* Many rows can have one word. */
 	if (synonyms_.size() > kMostKeyWords * kMostVariants * 2)
 		sort_synonyms();
