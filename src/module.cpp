@@ -38,6 +38,7 @@ extern "C" {
 #include "payload/read/listing.h"
 #include "payload/same_entries.h"
 #include "pg/settings.h"
+#include "pg/statement_memory.h"
 #include "pg/storage/hot_updates.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/list_lookups.h"
@@ -113,6 +114,7 @@ void on_executor_start(QueryDesc *query, int flags)
 {
 	foreign::refuse_exchanged_tables(query);
 	(earlier_hooks.executor_start ? earlier_hooks.executor_start : standard_ExecutorStart)(query, flags);
+	pg::mark_statement_memory(query);
 	pg::allow_hot_updates(query);
 	search::make_merges_lazy(query);
 }

@@ -32,6 +32,9 @@ public:
 	void check_memory() const;
 
 	bool is_near(std::string_view word) const noexcept;
+	/* Whether a stem passes the filter by a word that may not exist, as "fix" passes for "file" by "fixe". It may
+	 * throw std::bad_alloc. */
+	bool is_guessed(std::string_view stem) const;
 
 private:
 	enum class Reach : uint8_t { kUsual, kTwoSlips, kSecondCharacter };

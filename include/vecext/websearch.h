@@ -98,7 +98,7 @@ private:
 	ArenaVector<KeyWord> key_words_;
 	ArenaVector<Synonym> synonyms_;
 	ArenaVector<OpenWord> open_;
-	bool has_only_stopwords_ = false, has_several_words_ = false;
+	bool has_only_stopwords_ = false;
 
 	/* build() sets these. */
 	ArenaVector<WeightedToken> typed_;

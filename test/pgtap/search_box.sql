@@ -39,6 +39,7 @@ FROM unnest('{v1,v3}'::regclass[]) index, (VALUES
 	('availability', 'availbility', true), ('function', 'fractional', false), ('simple', 'smple', true),
 	('happy', 'hapyp', true), ('restoring', 'restroing', true), ('connector', 'conetor', true), ('plenty', 'planet', false), ('backup', 'abckup', true), ('plant', 'planets', true),
 	('context', 'contention', false), ('stop before lunch', 'stop befoer lunch', true), ('stop lunch', 'stop otter', false),
+	('their lunch with us', 'thier whith', false), ('what a thing', 'wheat th*', false), ('please don''t stop', '"please don''t*', true),
 	-- Stopwords
 	('Lord of the Rings', 'lord of th*', true), ('Lord of the Rings', 'of th*', true), ('Lord Byron', 'th*', false),
 	('Lord of the Rings', '"lord of th*', true), ('Lord of War', '"lord of th*', false),
@@ -68,6 +69,10 @@ SELECT is_empty(format($$SELECT left(typed, n) FROM sentence, generate_series(1,
 	WHERE typed <> ALL (hits(ask(%L || rtrim(left(typed, n)) || '*', %L, %L))) LIMIT 5$$, quote, index, all_words),
 	format('%s: no keystroke loses a text, with all_words %s and the start <%s>', index, all_words, quote))
 FROM unnest('{v1,v3}'::regclass[]) index, unnest('{t,f}'::boolean[]) all_words, unnest(ARRAY['', '"']) quote;
+
+CALL hold('file', 'fix', 'failed', 'fine');
+SELECT is(hits(ask('file')), '{file,fine}', 'a known word finds no stem by an invented ending');
+SELECT is(ask('kernel OR to-do')::text, ask('kernel')::text, 'joined stopwords are no alternative, which would read all texts');
 
 -- Variants do not add up.
 CALL hold('card care cast cars', 'cart wheel nut set', 'cart card care cast');

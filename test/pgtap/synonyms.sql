@@ -72,6 +72,26 @@ FROM (VALUES ('herd', 'takeov'), ('zebr', 'zebra'), ('zeb*', 'zebra'), ('availbi
 	('-availabil*', '"avail"')) cases (typed, hidden);
 SELECT matches(readers(typed), shown, format('but %s gives %s', typed, shown))
 FROM (VALUES ('car', 'automobil'), ('zebr', 'zebu'), ('zeb*', 'zebu')) cases (typed, shown);
+INSERT INTO doc VALUES (20, 'connect', true), (21, 'connectivity', false), (22, 'connected', true);
+SELECT is(readers(typed) LIKE '%"connect"%', is_shown, 'a visible stem needs a visible word for ' || typed)
+FROM (VALUES ('connecte*', true), ('connectiv*', false)) cases (typed, is_shown);
+
+ALTER POLICY public_only ON doc USING (is_public = current_setting('box.tenant')::boolean);
+ALTER POLICY public_only ON same USING (is_public = current_setting('box.tenant')::boolean);
+CREATE FUNCTION tenants_queries(typed text) RETURNS text[] LANGUAGE plpgsql SET role = box_reader AS $$
+DECLARE
+	tenant text;
+	queries text[];
+BEGIN
+	FOREACH tenant IN ARRAY '{true,false,true}'::text[] LOOP
+		tenant := set_config('box.tenant', tenant, true);
+		queries := queries || websearch_to_textquery(typed, 'words')::text;
+	END LOOP;
+	RETURN queries;
+END $$;
+SELECT is(ARRAY(SELECT unnest(tenants_queries(typed)) ~ word), '{f,t,f}', 'a loop over tenants gives each its own ' || typed)
+FROM (VALUES ('zeb*', 'zebra'), ('herd', 'takeov')) cases (typed, word);
+ALTER POLICY public_only ON doc USING (is_public);
 
 DROP FUNCTION readers, ask;
 DROP INDEX words;

@@ -140,6 +140,11 @@ bool Typos::is_near(std::string_view word) const noexcept
 	return (reach_ != Reach::kTwoSlips || may_be_slips) && characters_.is_within(edits_, other);
 }
 
+bool Typos::is_guessed(std::string_view stem) const
+{
+	return stemmer_ != nullptr && !stem.empty() && !is_near(stem) && has_near_form(stem);
+}
+
 bool Typos::accepts_token(std::string_view token) const noexcept
 {
 	if (stemmer_ == nullptr)

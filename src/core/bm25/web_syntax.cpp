@@ -66,6 +66,16 @@ const char *start_of_compound(const filter::TextOptions &options, std::string_vi
 	return compound.empty() ? word : std::min(compound.data(), word);
 }
 
+/* Whether each match has one of some tokens, so that an index can list the candidates. */
+bool demands_a_token(const Condition &condition)
+{
+	if (condition.kind == Condition::kAll)
+		return std::ranges::any_of(condition.parts(), demands_a_token);
+	if (condition.kind == Condition::kAny)
+		return std::ranges::all_of(condition.parts(), demands_a_token);
+	return condition.kind != Condition::kNot && condition.kind != Condition::kText;
+}
+
 /* The last word of a prefix is unfinished, so it is no stopword and has no stem. */
 struct Unfinished {
 	std::string word;
@@ -110,6 +120,7 @@ public:
 	Status build();
 	/* Whether something that is not excluded needs a token, and whether something has lost a stopword. */
 	bool needs_a_token = false, lost_a_word = false;
+	bool corrects_to_stopwords = false, corrected_to_stopword = false;
 
 private:
 	Status check_limits() const;
@@ -162,12 +173,17 @@ Status WebQuery::parse(std::string_view text)
 	Builder builder(*this);
 	const Status status = builder.build();
 	has_only_stopwords_ = !builder.needs_a_token && builder.lost_a_word;
-	has_several_words_ = typed_.size() > 1;
 	return status;
 }
 
+/* A guess at a mistyped stopword is not worth reading all texts. */
 Status WebQuery::build()
 {
+	Builder builder(*this);
+	builder.corrects_to_stopwords = options_.all_words;
+	const Status status = builder.build();
+	if (!status.is_ok() || !builder.corrected_to_stopword || demands_a_token(*match_))
+		return status;
 	return Builder(*this).build();
 }
 
@@ -280,11 +296,12 @@ void WebQuery::Builder::add_compound(const Item &item, std::string_view text, Co
 	const bool has_token = !for_each_token(tokens_, text, TextSide::kQuery, [](std::string_view) { return false; });
 	needs_a_token = needs_a_token || has_token;
 	lost_a_word = lost_a_word || !has_token;
+	const bool is_required = item.is_excluded || (needs_all(item) && !item.follows_or && !item.precedes_or);
 	const bool is_one_of_many = !needs_all(item) && query_.items_.size() > 1;
 	if (!item.is_excluded && is_hyphenated(text) &&
 		(is_one_of_many || (query_.options_.typos && has_mistyped_word(text))))
 		add_words(item, text, parts);
-	else if (has_token || needs_all(item) || query_.has_only_stopwords_)
+	else if (has_token || is_required || query_.has_only_stopwords_)
 		add_implied_phrase(text, parts);
 }
 
@@ -331,11 +348,12 @@ void WebQuery::Builder::add_corrections(const Item &item, const OpenWord &word, 
 	any.push_back(token_condition(word.token));
 	add_each(word.variants, any);
 	add_variants(word.token, word.variants);
-	if (!word.is_indexed && query_.options_.all_words && query_.has_several_words_ && !item.follows_or &&
-		!item.precedes_or)
+	if (!word.is_indexed && corrects_to_stopwords && !item.follows_or && !item.precedes_or)
 		for (const std::string_view stopword : stopwords_in(tokens_))
-			if (word.typos->is_near(stopword))
+			if (word.typos->is_near(stopword)) {
 				add_text(stopword, any);
+				corrected_to_stopword = true;
+			}
 	add_joined(Condition::kAny, any, parts);
 }
 
@@ -399,8 +417,11 @@ void WebQuery::Builder::add_prefix(const Item &item, Conditions &group)
 		return;
 	const bool is_weak = last.may_be_dropped && !item.is_excluded;
 	/* The "won" of "won't" is a token only without its ending. */
-	const bool ends_contraction = is_weak && last.follows_apostrophe() && cut(text, TextSide::kQuery).empty();
-	Conditions all = cut(ends_contraction ? "" : last.before, TextSide::kQuery), any = new_list();
+	const size_t last_word = last.before.find_last_of(" \t\n\r") + 1;
+	const bool ends_contraction =
+		is_weak && last.follows_apostrophe() && cut(text.substr(last_word), TextSide::kQuery).empty();
+	Conditions all = cut(ends_contraction ? text.substr(0, last_word) : last.before, TextSide::kQuery),
+			   any = new_list();
 	add_completions(item, last, any);
 	needs_a_token = needs_a_token || !all.empty() || !is_weak;
 	lost_a_word = lost_a_word || is_weak;

@@ -88,8 +88,10 @@ bool WebQuery::choose(OpenWord &word, postings::WordSet &found)
 	}
 	word.is_indexed = std::ranges::any_of(found.entries(),
 										  [&](const WordEntry &entry) { return found.spelling(entry) == word.token; });
-	word.variants =
-		most_frequent(found, kMostVariants, arena_, [&](std::string_view token) { return token != word.token; });
+	/* A word that the index has is probably right, so it needs no guesses. */
+	word.variants = most_frequent(found, kMostVariants, arena_, [&](std::string_view token) {
+		return token != word.token && !(word.is_indexed && word.typos != nullptr && word.typos->is_guessed(token));
+	});
 	if (!word.inflections.empty())
 		word.stems = most_frequent(found, kMostStems, arena_, [&](std::string_view stem) {
 			return !stem.starts_with(word.typed) && stem != word.token;

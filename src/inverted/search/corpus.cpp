@@ -300,7 +300,7 @@ CorpusDescription describe_corpus(Oid index)
 {
 	const CorpusPart part = open_permitted(index, CorpusKind::kTexts);
 	const CorpusDescription description = {text_parameters(part.index), field_weights(part.index),
-										   synonyms_of(part.index) != nullptr};
+										   synonyms_of(part.index) != nullptr, hides_rows(part)};
 	close_corpus_part(part);
 	return description;
 }
@@ -321,7 +321,7 @@ void find_corpus_words(Oid index, const postings::WordFilter &filter, postings::
 	if (may_select_indexed(part)) {
 		postings::WordSet all(pg::context_arena(CurrentMemoryContext));
 		find_all_words(open_corpus_part(index, CorpusKind::kTexts), filter, &all);
-		add_visible_words(part, all, found);
+		add_visible_words(part, filter, all, found);
 	}
 	close_corpus_part(part);
 }

@@ -21,7 +21,7 @@ void add_corpus_frequencies(Oid index, CorpusKind kind, Snapshot snapshot, TermC
 struct CorpusDescription {
 	std::string_view parameters;
 	bm25::FieldWeights weights;
-	bool has_synonyms;
+	bool has_synonyms, hides_rows; /* the latter from the current user */
 };
 
 /* The rest makes the same checks. */

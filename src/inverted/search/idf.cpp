@@ -10,6 +10,7 @@
 
 #include "inverted/pages/indexed_value.h"
 #include "inverted/search/corpus.h"
+#include "pg/statement_memory.h"
 #include "types/sparsevec_idf.h"
 #include "types/text_notices.h"
 #include "vecext/websearch.h"
@@ -98,7 +99,7 @@ struct StatementCounts {
 	Viewpoint viewpoint;
 	char *parameters; /* of an index of texts; null until they were read */
 	bm25::FieldWeights weights;
-	bool has_synonyms;
+	bool has_synonyms, hides_rows;
 	RecentQueries recent;
 	postings::TextTotals totals;
 	HTAB *terms; /* of TermCount; null until the index was read */
@@ -266,13 +267,17 @@ Datum query_of_call(FunctionCallInfo fcinfo, const QueryForm &form)
 	if (counts->parameters == nullptr) {
 		const CorpusDescription model = describe_corpus(counts->index);
 		counts->has_synonyms = model.has_synonyms;
+		counts->hides_rows = model.hides_rows;
 		counts->weights = model.weights;
 		counts->parameters =
 			MemoryContextStrdup(counts->owner, pnstrdup(model.parameters.data(), model.parameters.size()));
 	}
 	const Datum query =
 		types::textquery_datum((form.is_websearch ? websearch_query : any_word_query)(counts, words, form));
-	counts->recent.keep(words, form, query, counts->owner);
+	/* Policies and views can depend on settings, such as the current tenant. */
+	const bool has_read_tables = form.is_websearch && (counts->has_synonyms || counts->hides_rows);
+	if (!has_read_tables || pg::is_statement_memory(counts->owner))
+		counts->recent.keep(words, form, query, counts->owner);
 	return query;
 }
 

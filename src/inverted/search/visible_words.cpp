@@ -36,7 +36,8 @@ const char *statement_for_one_row(const CorpusPart &part, const TextLookup &look
 
 } /* namespace */
 
-void add_visible_words(const CorpusPart &part, postings::WordSet &words, postings::WordSet *visible)
+void add_visible_words(const CorpusPart &part, const postings::WordFilter &filter, postings::WordSet &words,
+					   postings::WordSet *visible)
 {
 	using Entry = postings::WordSet::Entry;
 	const std::span<Entry> all = words.entries(), best = all.first(std::min(all.size(), kMostProbes));
@@ -46,12 +47,21 @@ void add_visible_words(const CorpusPart &part, postings::WordSet &words, posting
 	const TextLookup lookup(part.index);
 	const char *statement = statement_for_one_row(part, lookup);
 	bm25::WeightedToken term = {};
-	const bm25::TextQuery query = {
+	bm25::TextQuery query = {
 		.terms = {&term, 1}, .parameters = text_parameters(part.index), .weights = field_weights(part.index)};
+	bm25::Condition both[] = {
+		{.kind = bm25::Condition::kToken},
+		{.kind = bm25::Condition::kText,
+		 .word = psprintf("%.*s*", static_cast<int>(filter.prefix.size()), filter.prefix.data())}};
+	const bm25::Condition with_inflection = {.kind = bm25::Condition::kAll, .first = both, .count = 2};
 	for (const Entry &entry : best) {
 		if (visible->entries().size() > bm25::kMostVariants)
 			break;
 		term = {words.spelling(entry), 1};
+		/* The stem may be visible while the longer word, by which a prefix has found it, is hidden. */
+		both[0].word = term.token;
+		query.match =
+			filter.accept_inflected == nullptr && !term.token.starts_with(filter.prefix) ? &with_inflection : nullptr;
 		lookup.run(statement, query, [&](HeapTuple, TupleDesc) { visible->add(term.token, entry.count); });
 	}
 }
