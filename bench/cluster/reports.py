@@ -12,9 +12,9 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from peers import Cluster, Peer
-from sql import INDEXED, ROWS, SETTINGS, TURNS, Clients, cpu_seconds
 
 from bench.report.records import record
+from sql import INDEXED, ROWS, SETTINGS, TURNS, Clients, cpu_seconds
 
 REPEATS = 15  # in each turn
 CITIES = 200
@@ -43,7 +43,9 @@ def cases() -> dict[str, Case]:
     words = "collection_textquery('w300 w4000', 'shop', 'body')"
 
     def search(condition: str, same: dict[str, Any]) -> Case:
-        return Case(f"SELECT id FROM shop WHERE {condition} {NEAREST}", "points/query", {"query": QUERY, "filter": same})
+        return Case(
+            f"SELECT id FROM shop WHERE {condition} {NEAREST}", "points/query", {"query": QUERY, "filter": same}
+        )
 
     return {
         "search, 1 % by a cast": search(f"(payload ->> 'n')::int > {least}", numbers),
@@ -51,13 +53,19 @@ def cases() -> dict[str, Case]:
         "search, 1 % by a date": search(f"(payload ->> 'at')::date > '{day}'", dates),
         "search, 1 % by a date's text": search(f"payload ->> 'at' > '{day}'", dates),
         "search, 1 % by jsonpath": search(f"payload @@ '$.n > {least}'", numbers),
-        "count of 1 %": Case(f"SELECT count(*) FROM shop WHERE (payload ->> 'n')::int > {least}", "points/count", {"filter": numbers}),
+        "count of 1 %": Case(
+            f"SELECT count(*) FROM shop WHERE (payload ->> 'n')::int > {least}", "points/count", {"filter": numbers}
+        ),
         "first 10 by a field": Case(
             "SELECT id, payload FROM shop ORDER BY (payload ->> 'n')::int DESC LIMIT 10",
             "points/scroll",
             {"order_by": {"key": "n", "direction": "desc"}, "limit": 10},
         ),
-        "200 groups": Case("SELECT payload ->> 'city', count(*) FROM shop GROUP BY 1", "facet", {"key": "city", "limit": CITIES, "exact": True}),
+        "200 groups": Case(
+            "SELECT payload ->> 'city', count(*) FROM shop GROUP BY 1",
+            "facet",
+            {"key": "city", "limit": CITIES, "exact": True},
+        ),
         "200 groups with a sum": Case("SELECT payload ->> 'city', sum((payload ->> 'n')::int) FROM shop GROUP BY 1"),
         "matches of a word": Case(
             f"SELECT id, payload FROM shop WHERE {BODY} @@ plain_textquery('w4000')",

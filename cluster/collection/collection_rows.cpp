@@ -12,10 +12,11 @@ namespace vecext::collection {
 
 namespace {
 
-model::Error changed_since_read(const model::PointId &id)
+model::Error changed_since_read(const model::PointId &id, rows::Write kind)
 {
-	return model::bad_request("Point " + model::to_string(id) + " was changed, moved or deleted after it was read")
-		.with_sqlstate(model::kConcurrentChange);
+	const char *cause = kind == rows::Write::kInsertNew ? " was inserted by another transaction too"
+														: " was changed, moved or deleted after it was read";
+	return model::bad_request("Point " + model::to_string(id) + cause).with_sqlstate(model::kConcurrentChange);
 }
 
 } /* namespace */
@@ -75,7 +76,7 @@ std::vector<model::UpdateOperation> Collection::checked_rows(const State &state,
 			continue;
 		const shard::Selector key = std::visit([](const auto &request) { return request.shard_key; }, operation);
 		if (const auto id = with_state([&](const State &now) { return first_changed(now, key, *guard, until); }))
-			throw changed_since_read(*id);
+			throw changed_since_read(*id, writes.kind);
 	}
 	return operations;
 }
@@ -107,8 +108,8 @@ void Collection::write_rows(const model::RowWrites &writes, const model::UpdateP
 		throw error.with_sqlstate(model::kPartlyWritten);
 	}
 	if (refused)
-		throw changed_since_read(*refused).with_sqlstate(has_written ? model::kPartlyWritten
-																	 : model::kConcurrentChange);
+		throw changed_since_read(*refused, writes.kind)
+			.with_sqlstate(has_written ? model::kPartlyWritten : model::kConcurrentChange);
 	usage_.add_write(written, start);
 }
 

@@ -42,7 +42,7 @@ struct PointSelection {
 	bool has_ids = false; /* an empty list was sent */
 };
 
-/* Of an UPDATE or DELETE from SQL. A shard changes nothing unless all of its points are as they were read, and
+/* Of an UPDATE, a DELETE or a DO NOTHING from SQL. A shard changes nothing unless all of its points are as they were read, and
  * reports one that is not as missing. The parts of an operation share the guard. */
 struct RowGuard {
 	struct Seen {
@@ -54,6 +54,8 @@ struct RowGuard {
 	/* An upsert replaces only these. */
 	bool sets_payload = false;
 	std::vector<std::string> vectors;
+
+	bool are_new = false; /* The points were found missing, and an upsert inserts them. `read` has only their ids. */
 };
 
 struct UpsertPoints {

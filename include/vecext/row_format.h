@@ -52,7 +52,7 @@ enum class Read : uint8_t {
 	kTextCounts /* of each shard, a textquery and its textquery_counts() as texts; the values are a field and words */
 };
 
-/* kInsertNew leaves existing points alone. Servers of version 1 refuse it. */
+/* kInsertNew fails if one of its points exists. Servers of version 1 refuse it. */
 enum class Write : uint8_t { kInsert, kUpdate, kDelete, kInsertNew };
 
 /* kAny and kAll name their operator, kCast its type, and kCollate one of the collations below. */

@@ -73,14 +73,15 @@ private:
 		if (point.first == point.last)
 			return sent_.push_back({point.first_target, point.first});
 		const PendingRow first = pending_row_at(point.first);
-		const PointState state = final_state_of(point);
+		PointState state = final_state_of(point);
 		const WriteForm &began = first.target->form;
-		if (began.kind == rows::Write::kInsertNew || (!began.is_guarded() && state.kind == rows::Write::kDelete))
-			in_doubt_.push_back(&point);
+		if (!began.is_guarded() && state.kind == rows::Write::kDelete)
+			return in_doubt_.push_back(&point);
+		if (began.kind == rows::Write::kInsertNew)
+			state.kind = began.kind;
 		if (began.is_guarded() && state.kind == rows::Write::kInsert)
 			sent_.push_back({first.target, point.first});
-		if (began.is_guarded() || state.kind == rows::Write::kInsert)
-			append(*point.last_target, state, {point.name, first.version, first.stamp});
+		append(*point.last_target, state, {point.name, first.version, first.stamp});
 	}
 
 	void append(const WriteTarget &model, const PointState &state, const StoredVersion &read)
@@ -101,8 +102,8 @@ private:
 		add_pending_row(target, row.bytes());
 	}
 
-	/* An insert may have replaced a stored point, which its deletion must then remove. And later writes have relied on
-	 * the point that DO NOTHING has found missing. The points have one last target, and ascending ids. */
+	/* An insert may have replaced a stored point, which its deletion must then remove. But DO NOTHING has
+	 * replaced none. The points have one last target, and ascending ids. */
 	void look_up(std::span<const PointHistory *const> points)
 	{
 		const WriteTarget &target = *points.front()->last_target;
@@ -221,14 +222,14 @@ bool has_locked_table(Node *node, void *)
 	return node && pg::walk_expression(node, has_locked_table, nullptr);
 }
 
-/* A peer with all shards can lock their rows. vecextd would wait for this transaction, which waits for vecextd. */
+/* A view can lock rows on a peer with all shards, and write them on a single node. vecextd would wait for this transaction, which waits for vecextd. */
 void refuse_own_locks(const WriteTarget &target)
 {
-	const Oid peer_schema = get_namespace_oid(kRemoteSchema, true);
-	if (!OidIsValid(peer_schema) || strcmp(target.remote.endpoint.name, kOwnServer) != 0)
+	if (strcmp(target.remote.endpoint.name, kOwnServer) != 0)
 		return;
-	const char *name =
-		get_rel_namespace(target.table) == peer_schema ? get_rel_name(target.table) : target.remote.collection;
+	const Oid schema = get_rel_namespace(target.table);
+	const char *table = get_rel_name(target.table);
+	const char *name = table && schema == get_namespace_oid(kRemoteSchema, true) ? table : target.remote.collection;
 	const Oid oid = get_relname_relid(name, get_namespace_oid(kViewSchema, true));
 	if (get_rel_relkind(oid) != RELKIND_VIEW)
 		return;
@@ -236,8 +237,8 @@ void refuse_own_locks(const WriteTarget &target)
 	if (has_locked_table(reinterpret_cast<Node *>(get_view_query(view)), nullptr))
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("a transaction cannot both lock and write collection \"%s\"", target.remote.collection),
-						errhint("Lock the rows in %s, or leave out FOR UPDATE and LOCK.",
-								quote_qualified_identifier(kRemoteSchema, name))));
+						errhint("The view %s has taken locks. Use only the foreign table for writes and FOR UPDATE.",
+								quote_qualified_identifier(kViewSchema, name))));
 	relation_close(view, AccessShareLock);
 }
 

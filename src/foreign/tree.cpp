@@ -11,6 +11,7 @@ extern "C" {
 #include "nodes/makefuncs.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
+#include "utils/guc.h"
 #include "utils/jsonb.h"
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
@@ -176,7 +177,11 @@ bool TreeWriter::may_have_type(Oid type)
 {
 	const char *name = listed_type(type);
 	const Oid element = type_is_array(type) ? get_element_type(type) : type;
-	needs_.has_times |= element == DATEOID || element == TIMESTAMPOID || element == TIMESTAMPTZOID;
+	const bool is_time = element == DATEOID || element == TIMESTAMPOID || element == TIMESTAMPTZOID;
+	/* The shards read abbreviations such as IST by the default set. */
+	if (is_time && strcmp(GetConfigOption("timezone_abbreviations", false, false), "Default") != 0)
+		return false;
+	needs_.has_times |= is_time;
 	if (const rows::BuiltinType *builtin = builtin_type(element))
 		return builtin->version == rows::kFirstVersion || require_new();
 	return name != nullptr && (name != rows::kTextQueryType || require_new());

@@ -156,7 +156,7 @@ struct Maker {
 	/* A read with one condition, one order, one key and count(*). All other numbers are 0. */
 	std::string read()
 	{
-		using namespace std::string_literals;
+		using std::string_literals::operator""s;
 		const auto kind =
 			choices.PickValueInArray({rows::Read::kScan, rows::Read::kCount, rows::Read::kFirst, rows::Read::kGroups});
 		for (const size_t zeros : {6, 3, 0}) {

@@ -2,7 +2,7 @@
 SELECT no_plan();
 
 SELECT is(ARRAY(SELECT type FROM unnest('{keyword,integer,float,bool,datetime,uuid}'::text[]) type WHERE payload_is_plain(value, type)),
-	types, value || ' is plain for these types')
+	types, value::text || ' is plain for these types')
 FROM (VALUES ('null'::jsonb, '{keyword,integer,float,bool,datetime,uuid}'::text[]), ('5', '{integer,float}'), ('5.0', '{float}'),
 	('0.1', '{float}'), ('0.10000000000000001', '{}'), ('9007199254740993', '{integer}'), ('1e19', '{float}'), ('1e999', '{}'),
 	('"5"', '{keyword}'), ('[5]', '{}'), ('{}', '{}'), ('true', '{bool}'), ('"2024-05-17 10:00+02"', '{keyword,datetime}'),

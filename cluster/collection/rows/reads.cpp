@@ -310,6 +310,8 @@ std::optional<PointId> first_changed(const State &state, const shard::Selector &
 		fields.field(); /* the distance */
 		now[found.row.id] = {static_cast<uint64_t>(postgres::read_int64(fields.field().value_or(""))), found.stamp};
 	}
+	if (guard.are_new)
+		return now.empty() ? std::nullopt : std::optional(now.begin()->first);
 	const auto changed = std::ranges::mismatch(guard.read, now).in1;
 	return changed == guard.read.end() ? std::nullopt : std::optional(changed->first);
 }
@@ -317,7 +319,7 @@ std::optional<PointId> first_changed(const State &state, const shard::Selector &
 std::optional<PointId> first_rerouted(const State &state, const shard::UpdatePart &part)
 {
 	const model::RowGuard *guard = model::guard_of(part.operation);
-	if (!guard)
+	if (!guard || guard->are_new)
 		return std::nullopt;
 	const uint64_t stamp = row_stamp(state, part.shard);
 	for (const PointId &id : model::named_ids(part.operation))

@@ -14,7 +14,7 @@ namespace vecext::collection {
 /* Returns the answer of vecext/row_format.h. Unlike the API's reads, it fails if a shard has no replica left. */
 std::string read_rows(const State &state, const model::SharedRowQuery &query, const shard::ReadOptions &options);
 
-/* One of the guard's points that is gone, or has another version or stamp. */
+/* One of the guard's points that is gone, has appeared, or has another version or stamp. */
 std::optional<model::PointId> first_changed(const State &state, const shard::Selector &key,
 											const model::RowGuard &guard, model::Deadline deadline);
 

@@ -83,9 +83,11 @@ std::optional<model::ShardKeySelector> written_key(const rows::Field &bytes)
 							 model::json_bytes(bytes->substr(bytes->empty() ? 0 : 1, 100)));
 }
 
-std::shared_ptr<const model::RowGuard> guard_for(const WrittenColumns &columns, std::span<const WrittenRow *> rows)
+std::shared_ptr<const model::RowGuard> guard_for(rows::Write kind, const WrittenColumns &columns,
+												 std::span<const WrittenRow *> rows)
 {
 	auto guard = std::make_shared<model::RowGuard>();
+	guard->are_new = kind == rows::Write::kInsertNew;
 	for (const WrittenRow *row : rows)
 		guard->read[postgres::read_point_id(row->id)] = {row->version, row->stamp};
 	for (const shard::TableColumn &column : columns)
@@ -100,8 +102,7 @@ model::UpdateOperation row_operation(rows::Write kind, const WrittenColumns &col
 									 std::span<const WrittenRow *> rows)
 {
 	const auto key = written_key(rows.front()->key);
-	const bool is_guarded = kind == rows::Write::kUpdate || kind == rows::Write::kDelete;
-	const auto guard = is_guarded ? guard_for(columns, rows) : nullptr;
+	const auto guard = kind != rows::Write::kInsert ? guard_for(kind, columns, rows) : nullptr;
 	if (kind == rows::Write::kDelete) {
 		model::DeletePoints deletion{{{}, std::nullopt, true}, key, guard};
 		for (const auto &point : guard->read)

@@ -295,9 +295,9 @@ private:
 		}
 		for (size_t i = 0; i < query_.aggregates.size(); i++)
 			fields += fmt::format(", {} AS a{}", aggregate_sql(query_.aggregates[i], has_weights), i);
-		const std::string groups = fmt::format("SELECT CASE WHEN {} THEN {} END AS id, NULL::float8 AS distance{}{}{}",
-											   has_weights ? "count(weight) = count(*)" : "true", kAnyId, fields,
-											   from_grouped_rows(has_weights), places);
+		std::string groups = fmt::format("SELECT CASE WHEN {} THEN {} END AS id, NULL::float8 AS distance{}{}{}",
+										 has_weights ? "count(weight) = count(*)" : "true", kAnyId, fields,
+										 from_grouped_rows(has_weights), places);
 		if (has_weights || query_.keys.empty())
 			return groups;
 		std::string names;

@@ -102,7 +102,7 @@ struct UpdateWriter {
 
 	void operator()(const model::UpsertPoints &upsert)
 	{
-		if (upsert.guard)
+		if (upsert.guard && !upsert.guard->are_new)
 			return assign_columns(unique_by_id(upsert.points), *upsert.guard);
 		out.vectors = target.schema.columns();
 		out.sql = upsert_sql(target, upsert, &out.parameters);
@@ -297,8 +297,8 @@ std::optional<PointId> first_outdated(const UpdateTarget &target, const std::vec
 							unnest_sql(parameters.add_point_ids(ids), "id") + " ORDER BY u.row";
 	const postgres::Result versions = target.pool.updates().execute(kNoDeadline, sql, parameters);
 	for (int row = 0; row < versions.rows(); row++)
-		if (versions.is_null(row, 0) ||
-			static_cast<uint64_t>(versions.integer(row, 0)) != guard.read.at(ids[row]).version)
+		if (versions.is_null(row, 0) != guard.are_new ||
+			(!guard.are_new && static_cast<uint64_t>(versions.integer(row, 0)) != guard.read.at(ids[row]).version))
 			return ids[row];
 	return std::nullopt;
 }

@@ -126,7 +126,9 @@ template <class Request> Request decode_operation_as(const pb::Operation &messag
 void encode_guard(const model::UpdateOperation &operation, const model::RowGuard &guard, pb::Operation *message)
 {
 	const bool deletes = std::holds_alternative<model::DeletePoints>(operation);
-	message->set_kind(deletes ? pb::Operation::DELETE_ROWS : pb::Operation::UPDATE_ROWS);
+	message->set_kind(deletes         ? pb::Operation::DELETE_ROWS
+					  : guard.are_new ? pb::Operation::INSERT_ROWS
+									  : pb::Operation::UPDATE_ROWS);
 	for (const model::PointId &id : model::named_ids(operation))
 		message->add_versions(guard.read.at(id).version);
 	message->set_sets_payload(guard.sets_payload);
@@ -140,7 +142,8 @@ template <class Request> model::UpdateOperation decode_guarded(const pb::Operati
 	if (ids.size() != static_cast<size_t>(message.versions_size()))
 		throw malformed(std::to_string(message.versions_size()) + " versions of " + std::to_string(ids.size()) +
 						" points");
-	model::RowGuard guard{{}, message.sets_payload(), decode_list(message.names())};
+	model::RowGuard guard{
+		{}, message.sets_payload(), decode_list(message.names()), message.kind() == pb::Operation::INSERT_ROWS};
 	for (int i = 0; i < message.versions_size(); i++)
 		guard.read[ids[i]].version = message.versions(i);
 	std::get<Request>(operation).guard = std::make_shared<const model::RowGuard>(std::move(guard));
@@ -176,6 +179,7 @@ model::UpdateOperation decode_operation(const pb::Operation &message)
 	case pb::Operation::DELETE_VECTORS:
 		return decode_operation_as<model::DeleteVectors>(message);
 	case pb::Operation::UPDATE_ROWS:
+	case pb::Operation::INSERT_ROWS:
 		return decode_guarded<model::UpsertPoints>(message);
 	case pb::Operation::DELETE_ROWS:
 		return decode_guarded<model::DeletePoints>(message);

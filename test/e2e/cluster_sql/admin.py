@@ -121,6 +121,11 @@ def test_a_single_node_has_the_procedures_and_serves_a_foreign_table_over_tls(a)
     sql(f"ALTER SERVER search OPTIONS (ca_file '{files['tls.ca_cert']}'); {importing}")
     fill(sql, "alone", 20)
     same((sql("DELETE FROM qdrant.alone WHERE id < '5'"), Session(node).count("alone")), (5, 15))
+    own = Session(node)
+    own("IMPORT FOREIGN SCHEMA qdrant LIMIT TO (alone) FROM SERVER vecextd INTO public")
+    both = "BEGIN; DELETE FROM alone WHERE id = '7'; DELETE FROM qdrant.alone WHERE id = '7'; COMMIT"
+    own.refuses("0A000", both, "both lock and write")
+    own("DROP FOREIGN TABLE alone")
     dumps_are_restored(node)
     node.stop()
 

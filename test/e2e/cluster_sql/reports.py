@@ -9,7 +9,15 @@ from session import Session, application
 from tap import same
 
 POINTS, SHARDS = 6000, 3
-INDEXES = {"n": "integer", "price": "float", "city": "keyword", "at": "datetime", "ok": "bool", "key": "uuid", "a.b": "integer"}
+INDEXES = {
+    "n": "integer",
+    "price": "float",
+    "city": "keyword",
+    "at": "datetime",
+    "ok": "bool",
+    "key": "uuid",
+    "a.b": "integer",
+}
 # Each field is missing in some points, and null in others. The times have several offsets and spellings.
 ROWS = f"""
     SELECT i AS id, ARRAY[i, i % 7]::vector(2) AS vector, (SELECT jsonb_object_agg(key, CASE WHEN (i + ordinality) % 89 > 0 THEN value END)
@@ -101,11 +109,17 @@ def condition(draw):
 
 
 def statement(draw):
-    where = f"WHERE {draw.choice(['{0}', '{0}', '{0} AND {1}', '({0} OR {1})']).format(condition(draw), condition(draw))}"
+    where = (
+        f"WHERE {draw.choice(['{0}', '{0}', '{0} AND {1}', '({0} OR {1})']).format(condition(draw), condition(draw))}"
+    )
     times = ["(payload ->> 'at')::date", "(payload ->> 'at')::timestamptz", "payload ->> 'at'", "payload -> 'at'"]
-    key = draw.choice([*times, "(payload ->> 'n')::int", "payload -> 'n'", "(payload ->> 'price')::float8", "payload #> '{a,b}'"])
+    key = draw.choice(
+        [*times, "(payload ->> 'n')::int", "payload -> 'n'", "(payload ->> 'price')::float8", "payload #> '{a,b}'"]
+    )
     way, limit = draw.choice(["", "DESC", "DESC NULLS LAST", "NULLS FIRST"]), f"LIMIT {draw.choice([1, 10, 90])}"
-    group = draw.choice(["payload ->> 'city'", "payload -> 'ok'", "(payload #>> '{a,b}')::int / 2", "upper(payload ->> 'city')"])
+    group = draw.choice(
+        ["payload ->> 'city'", "payload -> 'ok'", "(payload #>> '{a,b}')::int / 2", "upper(payload ->> 'city')"]
+    )
     return draw.choice(
         [
             f"SELECT count(*) FROM shop {where}",
@@ -147,7 +161,11 @@ def test_payload_indexes_serve_plain_fields(sql, a, b, c):
     peers = [Session(peer) for peer in (a, b, c)]
     partial = "SELECT count(*) FROM pg_indexes WHERE indexname ~ '_(irregular|null|empty)$' AND tablename ~ %s"
     tables = f"^c{sql.one('SELECT number FROM qdrant_storage.collections WHERE name = %s', 'shop')}_"
-    wait_until(lambda: sum(peer.one(partial, tables) for peer in peers) >= SHARDS * (len(INDEXES) + 7), "the partial indexes", seconds=30)
+    wait_until(
+        lambda: sum(peer.one(partial, tables) for peer in peers) >= SHARDS * (len(INDEXES) + 7),
+        "the partial indexes",
+        seconds=30,
+    )
     for peer in peers:
         peer("VACUUM ANALYZE")
     before = rows_read(peers, tables)
@@ -167,6 +185,9 @@ def test_irregular_values_keep_their_meaning_in_sql(sql):
 def test_dates_follow_the_session_and_other_collations_stay_here(sql, a):
     sql("""UPDATE shop SET payload = '{"at": "03/02/2030 23:30", "city": "Äb"}' WHERE id = 3""")
     sql("SET DateStyle = 'ISO, DMY'; SET TimeZone = 'Asia/Tokyo'")
+    same(sql("SELECT id FROM shop WHERE (payload ->> 'at')::timestamptz = '2030-02-03 14:30Z'"), [(3,)])
+    sql("""UPDATE shop SET payload = payload || '{"at": "2030-02-03 20:00 IST"}' WHERE id = 3""")
+    sql("SET timezone_abbreviations = 'India'")
     same(sql("SELECT id FROM shop WHERE (payload ->> 'at')::timestamptz = '2030-02-03 14:30Z'"), [(3,)])
     sql("RESET ALL")
     for collation, found, is_sent in (("default", 1, True), ("C", 0, True), ("und-x-icu", 1, False)):
@@ -195,7 +216,9 @@ def test_text_and_hybrid_searches_have_the_statistics_of_all_shards(sql, b):
     wanted = sql(ranked.format("shop_copy", "to_textquery('fox name7', 'copy_body')"))
     for session, table in ((sql, "shop"), (Session(b), "qdrant.shop")):
         search = ranked.format(table, query.replace("shop", table))
-        assert all(math.isclose(found, score, rel_tol=2e-3) for (found,), (score,) in zip(session(search), wanted, strict=True))
+        assert all(
+            math.isclose(found, score, rel_tol=2e-3) for (found,), (score,) in zip(session(search), wanted, strict=True)
+        )
         same(session.counter("Rows Fetched", search), 15)
     hybrid = f"""
         WITH words AS (SELECT id, row_number() OVER (ORDER BY {body} <#> {query}) AS rank FROM shop

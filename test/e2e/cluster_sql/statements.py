@@ -2,7 +2,6 @@
 
 from tap import same
 
-
 TOTALS = (
     "count(*)",
     "count(v)",
@@ -132,7 +131,9 @@ def transaction(draw):
     for _ in range(draw.randrange(3, 14)):
         chance, one = draw.random(), draw.choice([0, 1, 2, 4, 5, 990_000, 990_001])
         number = draw.randrange(50)
-        insert = f"INSERT INTO points (id, payload, v) VALUES ({one}, jsonb_build_object('n', {number}), '{vector(draw)}')"
+        insert = (
+            f"INSERT INTO points (id, payload, v) VALUES ({one}, jsonb_build_object('n', {number}), '{vector(draw)}')"
+        )
         if chance < 0.4:
             steps.append((read(draw), None))
         elif chance < 0.5:

@@ -1,5 +1,9 @@
 """A transaction sees its own writes, and its COMMIT notices those of others. faults.py has the random ones."""
 
+import contextlib
+from concurrent.futures import ThreadPoolExecutor
+
+import psycopg
 from session import DOT, Session, fill
 from tap import same
 
@@ -11,7 +15,9 @@ def test_the_writes_of_a_point_are_merged_and_keep_the_first_version(a, b):
     sql.create("ledger", shard_number=3)
     fill(sql, "ledger", 6000)
     seen = SEEN.format("qdrant.ledger")
-    sql(f"BEGIN; {seen} WHERE id IN (1, 2); {seen} WHERE id = 1; UPDATE qdrant.ledger SET vector = '[9,9,9,9]' WHERE id = 1")
+    sql(
+        f"BEGIN; {seen} WHERE id IN (1, 2); {seen} WHERE id = 1; UPDATE qdrant.ledger SET vector = '[9,9,9,9]' WHERE id = 1"
+    )
     sql("INSERT INTO qdrant.ledger (id) VALUES (3), (7000); DELETE FROM qdrant.ledger WHERE id IN (3, 4, 7000)")
     sql(f"INSERT INTO qdrant.ledger (id) VALUES (4); {seen} WHERE id = 4")
     state = "SELECT id, payload -> 'seen', vector FROM qdrant.ledger WHERE id IN (1, 2, 3, 4, 7000) ORDER BY id"
@@ -19,7 +25,11 @@ def test_the_writes_of_a_point_are_merged_and_keep_the_first_version(a, b):
     same((sql(state), sql.count("ledger"), other.count("ledger")), (wanted, 5999, 6000))
     sql("COMMIT")
     same(other(state), wanted)
-    for last in (f"{seen} WHERE id = 5", "DELETE FROM qdrant.ledger WHERE id = 5", "INSERT INTO qdrant.ledger (id) VALUES (5)"):
+    for last in (
+        f"{seen} WHERE id = 5",
+        "DELETE FROM qdrant.ledger WHERE id = 5",
+        "INSERT INTO qdrant.ledger (id) VALUES (5)",
+    ):
         sql(f"BEGIN; {seen} WHERE id IN (5, 6)")
         other(f"{seen} WHERE id = 5")
         sql(f"{last}; {state}")
@@ -40,7 +50,9 @@ def test_statements_and_cursors_do_not_see_later_writes(a):
 
 def test_a_statement_by_id_costs_the_same_after_many_writes(a):
     sql = Session(a)
-    sql("SET work_mem = 64; BEGIN; INSERT INTO qdrant.ledger (id, payload) SELECT generate_series(10000, 59999), '{\"n\": 1}'")
+    sql(
+        "SET work_mem = 64; BEGIN; INSERT INTO qdrant.ledger (id, payload) SELECT generate_series(10000, 59999), '{\"n\": 1}'"
+    )
     same(sql(SEEN.format("qdrant.ledger") + " WHERE id < 5000"), 4499)
     sql("SAVEPOINT s; DELETE FROM qdrant.ledger WHERE id >= 20000; TABLE qdrant.ledger LIMIT 1; ROLLBACK TO s")
     for one in (10, 5000, 10000):
@@ -71,16 +83,42 @@ def test_for_update_fails_the_commit_if_the_point_has_changed(a, b):
 
 def test_do_nothing_keeps_stored_and_pending_points(a, b):
     sql, other = Session(a), Session(b)
-    insert = """INSERT INTO qdrant_remote.ledger (id, payload) SELECT unnest(ARRAY[{}]), '{{"new": {}}}' ON CONFLICT {}"""
+    insert = (
+        """INSERT INTO qdrant_remote.ledger (id, payload) SELECT unnest(ARRAY[{}]), '{{"new": {}}}' ON CONFLICT {}"""
+    )
     sql("BEGIN; DELETE FROM qdrant.ledger WHERE id = 31")
     same(sql(insert.format("30, 31, 8000, 8000, 8001", 1, "DO NOTHING RETURNING id")), [("31",), ("8000",), ("8001",)])
-    other(insert.format("8001", 2, "DO NOTHING"))
     sql("COMMIT")
-    same(other("SELECT payload -> 'new' FROM qdrant.ledger WHERE id IN (30, 31, 8000, 8001) ORDER BY id"), [(None,), (1,), (1,), (2,)])
-    sql(f"BEGIN; {insert.format(8002, 1, 'DO NOTHING')}; {SEEN.format('qdrant.ledger')} WHERE id = 8002")
-    other(insert.format(8002, 2, "DO NOTHING"))
-    sql.refuses("40001", "COMMIT", "8002")
+    same(
+        other("SELECT payload -> 'new' FROM qdrant.ledger WHERE id IN (30, 31, 8000, 8001) ORDER BY id"),
+        [(None,), (1,), (1,), (1,)],
+    )
+    for point, others, then in (
+        (8002, "", ""),
+        (8003, ", 8100, 8101, 8102", ""),
+        (8004, "", f"{SEEN.format('qdrant.ledger')} WHERE id = 8004"),
+        (8005, "", "DELETE FROM qdrant.ledger WHERE id = 8005"),
+    ):
+        sql(f"BEGIN; {insert.format(f'{point}{others}', 1, 'DO NOTHING')}; {then}")
+        other(insert.format(point, 2, "DO NOTHING"))
+        sql.refuses("40001", "COMMIT", f"{point} was inserted by another")
+    same(other("SELECT payload FROM qdrant.ledger WHERE id BETWEEN 8002 AND 9000"), [({"new": 2},)] * 4)
     sql.refuses("0A000", insert.format(30, 1, "(id) DO UPDATE SET payload = excluded.payload"), "plain INSERT")
+
+
+def test_one_of_several_sessions_claims_a_point(a, b):
+    def claim(peer, number):
+        sql, won = Session(peer), []
+        for point in range(9001, 9041):
+            insert = f"""INSERT INTO qdrant_remote.ledger (id, payload) VALUES ({point}, '{{"by": {number}}}')"""
+            with contextlib.suppress(psycopg.errors.SerializationFailure):
+                won += [(point, number)] * len(sql(f"{insert} ON CONFLICT DO NOTHING RETURNING id"))
+        return won
+
+    with ThreadPoolExecutor(4) as pool:
+        claims = sorted(claim for won in pool.map(claim, (a, b, a, b), range(4)) for claim in won)
+    stored = "SELECT id::bigint, payload -> 'by' FROM qdrant.ledger WHERE id BETWEEN 9001 AND 9040 ORDER BY 1"
+    same((claims, len(claims)), (Session(a)(stored), 40))
 
 
 def test_own_writes_keep_shard_keys_apart(a, b):
@@ -88,7 +126,9 @@ def test_own_writes_keep_shard_keys_apart(a, b):
     sql.create("rooms", vectors=DOT, sharding_method="custom")
     for key, peer in (("x", a), (1, b)):
         a.put("/collections/rooms/shards", {"shard_key": key, "placement": [peer.id]})
-    sql("""INSERT INTO qdrant.rooms (id, shard_key) SELECT i, k FROM generate_series(1, 3) i, jsonb_array_elements('["x", 1]') k""")
+    sql(
+        """INSERT INTO qdrant.rooms (id, shard_key) SELECT i, k FROM generate_series(1, 3) i, jsonb_array_elements('["x", 1]') k"""
+    )
     sql("BEGIN; SELECT FROM qdrant.rooms WHERE id = 3 FOR SHARE")
     for _ in range(2):
         sql(SEEN.format("qdrant.rooms") + " WHERE id = 1 AND shard_key = '1'")

@@ -18,7 +18,9 @@ def test_lookups_ranges_orders_and_extremes_of_bigint_ids_go_to_the_shards(a):
     imported(sql, "numbered", "bigint")
     sql(f"INSERT INTO numbered (id) SELECT generate_series(0, {POINTS - 1})")
     sql("CREATE TEMP TABLE picks AS SELECT i * 7 - 14 AS pick FROM generate_series(1, 300) i; ANALYZE picks")
-    sql(f"CREATE TEMP VIEW cast_ids AS SELECT id::bigint FROM qdrant.numbered; CREATE TEMP TABLE plain AS SELECT generate_series(0, {POINTS - 1})::bigint AS id")
+    sql(
+        f"CREATE TEMP VIEW cast_ids AS SELECT id::bigint FROM qdrant.numbered; CREATE TEMP TABLE plain AS SELECT generate_series(0, {POINTS - 1})::bigint AS id"
+    )
     sql("CREATE INDEX ON plain (id); ANALYZE plain")
     for statement, most in (
         ("SELECT id FROM {} WHERE id = 5", 1),
@@ -29,7 +31,10 @@ def test_lookups_ranges_orders_and_extremes_of_bigint_ids_go_to_the_shards(a):
         ("SELECT id FROM {} WHERE id < 900 ORDER BY id DESC LIMIT 3", 99),
         ("SELECT id FROM {} WHERE id % 1000 = 1 ORDER BY id DESC", 60),
         ("SELECT min(id), max(id), avg(id) FROM {}", 3),
-        ("SELECT id FROM {} WHERE id = ANY (ARRAY(SELECT generate_series(99998, 0, -2))) ORDER BY id DESC", POINTS // 2),
+        (
+            "SELECT id FROM {} WHERE id = ANY (ARRAY(SELECT generate_series(99998, 0, -2))) ORDER BY id DESC",
+            POINTS // 2,
+        ),
         ("SELECT count(*) FROM {} WHERE id = ANY (ARRAY(SELECT generate_series(0, 99998, 2)))", 20),
         ("SELECT id FROM {} JOIN picks ON id = pick ORDER BY 1", 299),
         ("SELECT pick, id FROM picks LEFT JOIN {} ON id = pick ORDER BY 1", 299),
@@ -39,7 +44,9 @@ def test_lookups_ranges_orders_and_extremes_of_bigint_ids_go_to_the_shards(a):
             same(sql(statement.format(table)), wanted, statement)
             assert sql.counter("Rows Fetched", statement.format(table)) <= most, sql.plan(statement.format(table))
     sql.refuses("22003", "INSERT INTO numbered (id) VALUES (-1)", "-1")
-    sql.refuses("22023", "IMPORT FOREIGN SCHEMA qdrant FROM SERVER vecextd INTO public OPTIONS (id_type 'text')", '"text"')
+    sql.refuses(
+        "22023", "IMPORT FOREIGN SCHEMA qdrant FROM SERVER vecextd INTO public OPTIONS (id_type 'text')", '"text"'
+    )
 
 
 def test_an_id_that_does_not_fit_is_an_error(a):
@@ -54,7 +61,11 @@ def test_an_id_that_does_not_fit_is_an_error(a):
         ("keyed", "12", "22P02", f"'{key}'"),
     ):
         sql(f"INSERT INTO qdrant.{table} (id) VALUES ('{misfit}')")
-        for statement in ("SELECT id FROM {0}", "SELECT id FROM {0} WHERE id < {1}", "SELECT count(*) FROM {0} WHERE id > {1}"):
+        for statement in (
+            "SELECT id FROM {0}",
+            "SELECT id FROM {0} WHERE id < {1}",
+            "SELECT count(*) FROM {0} WHERE id > {1}",
+        ):
             sql.refuses(sqlstate, statement.format(table, one), misfit)
         same(len(sql(f"SELECT id FROM {table} WHERE id = {one}")), 1)
         sql(f"DELETE FROM qdrant.{table} WHERE id = '{misfit}'")

@@ -13,10 +13,11 @@ import sys
 from pathlib import Path
 
 import pytest
-from pages import blocks, psql
 from peers import HOST, PATIENCE, REPO, Cluster
 from session import Session
 from tap import same
+
+from pages import blocks, psql
 
 HERE, PAGE = Path(__file__).parent, "docs/cluster/orms.md"
 RESULTS = {
@@ -51,7 +52,9 @@ def run_all(commands, peer, port):
     sql = Session(peer, port=port)
     sql("GRANT SELECT, INSERT, UPDATE, DELETE ON docs, orders TO shop")
     for name, command in commands.items():
-        done = subprocess.run(command, env=os.environ | address, check=False, capture_output=True, text=True, timeout=PATIENCE)
+        done = subprocess.run(
+            command, env=os.environ | address, check=False, capture_output=True, text=True, timeout=PATIENCE
+        )
         same(done.returncode, 0, f"{name}: {done.stderr}")
         same(json.loads(done.stdout), RESULTS, name)
         same((sql("DELETE FROM docs"), sql("DELETE FROM orders")), (6, 2), name)

@@ -22,7 +22,9 @@ async def main():
         return [row[0] for row in await sql.fetch(statement, *values)]
 
     async with sql.transaction():
-        await sql.copy_records_to_table("docs", columns=["id", "payload", "vector"], records=[doc(i, i) for i in range(1, 7)])
+        await sql.copy_records_to_table(
+            "docs", columns=["id", "payload", "vector"], records=[doc(i, i) for i in range(1, 7)]
+        )
         await sql.executemany("INSERT INTO orders VALUES ($1, $2)", [(1, 2), (2, 5)])
         results["flushed"] = await sql.fetchval("SELECT count(*) FROM docs")
 
@@ -36,7 +38,9 @@ async def main():
         await sql.execute(SET_N, 5, await sql.fetchval(f"SELECT {NUMBER} FROM docs WHERE id = $1 FOR UPDATE", 5) + 100)
         insert = "INSERT INTO docs (id, payload, vector) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING"
         await sql.executemany(insert, [doc(1, 0), doc(7, 70)])
-        results["changed"] = await column(f"SELECT id FROM docs WHERE {NUMBER} > $1 ORDER BY {NUMBER} DESC LIMIT $2", 9, 10)
+        results["changed"] = await column(
+            f"SELECT id FROM docs WHERE {NUMBER} > $1 ORDER BY {NUMBER} DESC LIMIT $2", 9, 10
+        )
 
     results["ordered"] = await column(f"SELECT {NUMBER} FROM orders o JOIN docs d ON d.id = doc_id ORDER BY o.id")
     groups = await sql.fetch(f"SELECT payload ->> 'city', count(*), sum({NUMBER}) FROM docs GROUP BY 1 ORDER BY 1")

@@ -12,7 +12,9 @@ from django.db.models.functions import Cast
 from pgvector.django import L2Distance
 
 database = {"ENGINE": "django.db.backends.postgresql", "NAME": "postgres"}
-settings.configure(DATABASES={"default": database}, INSTALLED_APPS=["shop"], DEFAULT_AUTO_FIELD="django.db.models.BigAutoField")
+settings.configure(
+    DATABASES={"default": database}, INSTALLED_APPS=["shop"], DEFAULT_AUTO_FIELD="django.db.models.BigAutoField"
+)
 django.setup()
 Doc, Order = (apps.get_model("shop", name) for name in ("Doc", "Order"))
 
@@ -51,7 +53,9 @@ with transaction.atomic():
     results["changed"] = ids(Doc.objects.filter(payload__n__gt=9).order_by("-payload__n")[:10])
 
 results["ordered"] = [order.doc.payload["n"] for order in Order.objects.select_related("doc").order_by("id")]
-groups = Doc.objects.values_list("payload__city").annotate(count=Count("id"), total=Sum(Cast(KT("payload__n"), IntegerField())))
+groups = Doc.objects.values_list("payload__city").annotate(
+    count=Count("id"), total=Sum(Cast(KT("payload__n"), IntegerField()))
+)
 results["cities"] = list(groups.order_by("payload__city"))
 results["nearest"] = ids(Doc.objects.filter(payload__city="even").order_by(L2Distance("vector", [5.2, 0, 0]))[:2])
 results["page"] = ids(Doc.objects.filter(id__lt=6).order_by("-id")[:2])
