@@ -20,7 +20,8 @@ REPEATS = 15  # in each turn
 CITIES = 200
 LOAD = """
     INSERT INTO shop (id, payload, vector)
-    SELECT i, jsonb_build_object('n', n, 'city', 'c' || i %% %(cities)s, 'at', date '2000-01-01' + n * 10000 / %(rows)s,
+    SELECT i, jsonb_build_object('n', n, 'city', 'c' || i %% %(cities)s,
+            'at', date '2000-01-01' + (n::bigint * 10000 / %(rows)s)::int,
             'body', (SELECT string_agg('w' || (20000 ^ random())::int, ' ') FROM generate_series(1, 20) WHERE i > 0)),
         ARRAY(SELECT random() FROM generate_series(1, 16) WHERE i > 0)::vector
     FROM generate_series(1, %(rows)s::int) i, LATERAL (SELECT (i * 7919::bigint %% %(rows)s)::int) AS shuffled (n)"""

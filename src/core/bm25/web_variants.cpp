@@ -41,12 +41,14 @@ using WordEntry = postings::WordSet::Entry;
 
 /* Where a stemmer strips the beginnings of words, a prefix can stand for most of the vocabulary. */
 constexpr size_t kMostStems = 1000;
+/* A word is probably right, unless a guessed stem is so many times as frequent. */
+constexpr uint64_t kGuessOdds = 10;
 
 template <class Wanted>
 std::span<const Condition> most_frequent(postings::WordSet &words, size_t count, Arena arena, Wanted wanted)
 {
 	const std::span<WordEntry> all = words.entries();
-	const auto is_wanted = [&](const WordEntry &entry) { return wanted(words.spelling(entry)); };
+	const auto is_wanted = [&](const WordEntry &entry) { return wanted(words.spelling(entry), entry.count); };
 	const std::span<WordEntry> among(all.begin(), std::ranges::partition(all, is_wanted).begin());
 	const std::span<WordEntry> best = among.first(std::min(among.size(), count));
 	std::ranges::partial_sort(among, best.end(), [&](const WordEntry &a, const WordEntry &b) {
@@ -86,14 +88,15 @@ bool WebQuery::choose(OpenWord &word, postings::WordSet &found)
 		if (found.entries().empty() && word.typos->widen())
 			return false;
 	}
-	word.is_indexed = std::ranges::any_of(found.entries(),
-										  [&](const WordEntry &entry) { return found.spelling(entry) == word.token; });
-	/* A word that the index has is probably right, so it needs no guesses. */
-	word.variants = most_frequent(found, kMostVariants, arena_, [&](std::string_view token) {
-		return token != word.token && !(word.is_indexed && word.typos != nullptr && word.typos->is_guessed(token));
+	const auto own =
+		std::ranges::find(found.entries(), word.token, [&](const WordEntry &entry) { return found.spelling(entry); });
+	word.is_indexed = own != found.entries().end();
+	const uint64_t least_for_guess = word.is_indexed && word.typos != nullptr ? kGuessOdds * own->count : 0;
+	word.variants = most_frequent(found, kMostVariants, arena_, [&](std::string_view token, uint64_t count) {
+		return token != word.token && (count >= least_for_guess || !word.typos->is_guessed(token));
 	});
 	if (!word.inflections.empty())
-		word.stems = most_frequent(found, kMostStems, arena_, [&](std::string_view stem) {
+		word.stems = most_frequent(found, kMostStems, arena_, [&](std::string_view stem, uint64_t) {
 			return !stem.starts_with(word.typed) && stem != word.token;
 		});
 	return true;
