@@ -90,9 +90,10 @@ class Reports(Clients):
         for field, kind in INDEXES.items():
             parameters = json.dumps({"scoring": True} if kind == "text" else {})
             self.sql.execute("CALL qdrant_admin.create_index('shop', %s, %s, %s)", [field, kind, parameters])
-        for case in cases().values():  # these make the shards build their partial indexes
-            self.sql.execute(case.statement)
-        self.settle()
+        for _ in range(2):  # these make the shards build their partial indexes, which a long statement can put off
+            for case in cases().values():
+                self.sql.execute(case.statement)
+            self.settle()
 
     def settle(self) -> None:
         busy = 3.0
