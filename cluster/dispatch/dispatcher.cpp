@@ -269,8 +269,7 @@ std::vector<model::QueryOutcome> Dispatcher::query_batch(const std::string &name
 /* An older peer would refuse its part too, but with an internal error. */
 void Dispatcher::require_websearch() const
 {
-	if (cluster_ ? !model::all_peers_speak(*cluster_->store().state(), model::kLevelWebsearch)
-				 : !toc_->pool().extension().has_lists)
+	if (!has_level(model::kLevelWebsearch))
 		throw model::bad_request("`websearch` needs version 0.4.0 of vecextd and of its extension on all peers");
 }
 
@@ -377,11 +376,14 @@ model::RowsDescription Dispatcher::describe_rows(const std::string &name, bool w
 }
 
 /* A peer with an older extension has a lower level too. */
+bool Dispatcher::has_level(uint32_t level) const
+{
+	return cluster_ ? model::all_peers_speak(*cluster_->store().state(), level) : toc_->pool().extension().has_lists;
+}
+
 uint64_t Dispatcher::rows_version() const
 {
-	const bool is_new = cluster_ ? model::all_peers_speak(*cluster_->store().state(), model::kLevelRows)
-								 : toc_->pool().extension().has_lists;
-	return is_new ? rows::kNewestVersion : rows::kFirstVersion;
+	return has_level(model::kLevelRows) ? rows::kNewestVersion : rows::kFirstVersion;
 }
 
 std::string Dispatcher::read_rows(const std::string &name, const model::SharedRowQuery &query,

@@ -170,7 +170,8 @@ public:
 	void end_calls();
 
 private:
-	uint64_t rows_version() const; /* of vecext/row_format.h */
+	bool has_level(uint32_t level) const; /* of the peer protocol; only for the levels that 0.4.0 added */
+	uint64_t rows_version() const;        /* of vecext/row_format.h */
 	std::function<std::shared_ptr<collection::Collection>(const std::string &)> finder(
 		const model::ReadParams &params) const;
 	std::shared_ptr<collection::Collection> find_for_read(const std::string &name,
