@@ -19,6 +19,7 @@ extern "C" {
 #include "foreign/exchanged_tables.h"
 #include "foreign/local_reads.h"
 #include "foreign/options.h"
+#include "foreign/own_tables.h"
 #include "foreign/paths.h"
 #include "hnsw/access_method.h"
 #include "hnsw/column_guard.h"
@@ -113,6 +114,8 @@ void on_upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *inpu
 void on_executor_start(QueryDesc *query, int flags)
 {
 	foreign::refuse_exchanged_tables(query);
+	if (!(flags & EXEC_FLAG_EXPLAIN_ONLY))
+		foreign::refuse_tables_behind_pending_rows(query);
 	(earlier_hooks.executor_start ? earlier_hooks.executor_start : standard_ExecutorStart)(query, flags);
 	pg::mark_statement_memory(query);
 	pg::allow_hot_updates(query);

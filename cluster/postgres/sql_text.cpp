@@ -3,9 +3,7 @@
  */
 #include "postgres/sql_text.h"
 
-#include <cstdio>
-
-#include "vecext/sip_hash.h"
+#include "vecext/bounded_name.h"
 #include "model/error.h"
 
 namespace vecext::postgres {
@@ -28,11 +26,6 @@ std::string quoted(std::string_view text, char quote)
 	return out;
 }
 
-bool continues_character(char c)
-{
-	return (static_cast<unsigned char>(c) & 0xc0) == 0x80;
-}
-
 } /* namespace */
 
 std::string quote_identifier(std::string_view name)
@@ -47,15 +40,7 @@ std::string quote_literal(std::string_view text)
 
 std::string bounded_name(std::string_view name)
 {
-	if (name.size() <= kMaxNameBytes)
-		return std::string(name);
-	const uint64_t hash = sip_hash(reinterpret_cast<const unsigned char *>(name.data()), name.size());
-	char suffix[16];
-	snprintf(suffix, sizeof(suffix), "~%010llx", static_cast<unsigned long long>(hash & 0xffffffffff));
-	size_t length = kMaxNameBytes - 11;
-	while (length > 0 && continues_character(name[length]))
-		length--;
-	return std::string(name.substr(0, length)) + suffix;
+	return name.size() <= kMaxNameBytes ? std::string(name) : bounded_sql_name(name).data();
 }
 
 } /* namespace vecext::postgres */

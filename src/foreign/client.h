@@ -50,4 +50,7 @@ JsonbValue *result_of(std::string_view body);
 /* Null unless `object`, which may be null, has that member. */
 JsonbValue *member_of(const JsonbValue *object, const char *name);
 
+/* That member of each object in an array, as C strings. Raises an error if one is no string. */
+List *texts_in(const JsonbValue *array, const char *member);
+
 } /* namespace vecext::foreign */

@@ -8,15 +8,11 @@
 #include "foreign/commit.h"
 
 extern "C" {
-#include "access/relation.h"
-#include "catalog/namespace.h"
-#include "rewrite/rewriteHandler.h"
 #include "storage/predicate.h"
-#include "utils/builtins.h"
-#include "utils/lsyscache.h"
 }
 
 #include "foreign/client.h"
+#include "foreign/own_tables.h"
 #include "foreign/remote_read.h"
 #include "pg/arena.h"
 
@@ -212,36 +208,6 @@ void check_other_keys()
 	}
 }
 
-bool has_locked_table(Node *node, void *)
-{
-	if (node && IsA(node, RangeTblEntry))
-		return castNode(RangeTblEntry, node)->relkind == RELKIND_RELATION &&
-			   pg::holds_lock(castNode(RangeTblEntry, node)->relid, RowShareLock);
-	if (node && IsA(node, Query))
-		return pg::walk_query(castNode(Query, node), has_locked_table, nullptr, QTW_EXAMINE_RTES_BEFORE);
-	return node && pg::walk_expression(node, has_locked_table, nullptr);
-}
-
-/* A view can lock rows on a peer with all shards, and write them on a single node. vecextd would wait for this transaction, which waits for vecextd. */
-void refuse_own_locks(const WriteTarget &target)
-{
-	if (strcmp(target.remote.endpoint.name, kOwnServer) != 0)
-		return;
-	const Oid schema = get_rel_namespace(target.table);
-	const char *table = get_rel_name(target.table);
-	const char *name = table && schema == get_namespace_oid(kRemoteSchema, true) ? table : target.remote.collection;
-	const Oid oid = get_relname_relid(name, get_namespace_oid(kViewSchema, true));
-	if (get_rel_relkind(oid) != RELKIND_VIEW)
-		return;
-	Relation view = relation_open(oid, AccessShareLock);
-	if (has_locked_table(reinterpret_cast<Node *>(get_view_query(view)), nullptr))
-		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-						errmsg("a transaction cannot both lock and write collection \"%s\"", target.remote.collection),
-						errhint("The view %s has taken locks. Use only the foreign table for writes and FOR UPDATE.",
-								quote_qualified_identifier(kViewSchema, name))));
-	relation_close(view, AccessShareLock);
-}
-
 void tell_what_is_written(void *)
 {
 	errcontext("sending rows at COMMIT: %s", has_sent ? "some points may be written" : "no point was written");
@@ -257,7 +223,7 @@ void send_pending_rows()
 	ErrorContextCallback context = {error_context_stack, tell_what_is_written, nullptr};
 	error_context_stack = &context;
 	for (const WriteTarget *target : all_write_targets())
-		refuse_own_locks(*target);
+		refuse_own_locks(target->remote);
 	std::optional<std::span<const SentRow>> merged;
 	if (const std::span<const PointHistory> points = point_histories(); !points.empty()) {
 		check_other_keys();

@@ -18,22 +18,6 @@ namespace vecext::foreign {
 
 namespace {
 
-/* That member of each object in an array. */
-List *texts_in(const JsonbValue *array, const char *member)
-{
-	List *texts = NIL;
-	bool is_valid = array && array->type == jbvBinary && JsonContainerIsArray(array->val.binary.data);
-	for (uint32 i = 0; is_valid && i < JsonContainerSize(array->val.binary.data); i++) {
-		const JsonbValue *text = member_of(getIthJsonbValueFromContainer(array->val.binary.data, i), member);
-		is_valid = text && text->type == jbvString;
-		if (is_valid)
-			texts = lappend(texts, pnstrdup(text->val.string.val, text->val.string.len));
-	}
-	if (!is_valid)
-		ereport(ERROR, (errcode(ERRCODE_SYSTEM_ERROR), errmsg("the foreign server does not answer as vecextd does")));
-	return texts;
-}
-
 /* The extension may be named vecext or vector. */
 const char *schema_of_types()
 {

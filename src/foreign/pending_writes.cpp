@@ -3,6 +3,8 @@
  *
  * A subtransaction's rows are the last ones in the log, so its rollback cuts the log and undoes the last changes.
  */
+#include "vecext/bounded_name.h"
+
 #include "foreign/pending_writes.h"
 
 extern "C" {
@@ -12,6 +14,7 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
+#include "foreign/aliases.h"
 #include "foreign/row_log.h"
 #include "foreign/transaction.h"
 #include "foreign/view_plans.h"
@@ -80,11 +83,6 @@ void begin_pending()
 	pending.changes.init(transaction_arena(), 0);
 }
 
-bool is_same_collection(const RemoteTable &a, const RemoteTable &b)
-{
-	return a.endpoint.server == b.endpoint.server && strcmp(a.collection, b.collection) == 0;
-}
-
 WrittenCollection *find_collection(const RemoteTable &table)
 {
 	for (const WriteTarget *target : pending.targets)
@@ -93,11 +91,16 @@ WrittenCollection *find_collection(const RemoteTable &table)
 	return nullptr;
 }
 
+bool has_rows_before(const WrittenCollection &collection, CommandId command)
+{
+	return collection.first_place >= 0 && collection.first_command < command;
+}
+
 /* Null unless it has rows that the command sees. */
 WrittenCollection *collection_before(const RemoteTable &table, CommandId command)
 {
 	WrittenCollection *found = find_collection(table);
-	return found && found->first_place >= 0 && found->first_command < command ? found : nullptr;
+	return found && has_rows_before(*found, command) ? found : nullptr;
 }
 
 WrittenCollection *new_collection(uint32 number)
@@ -238,6 +241,17 @@ PointState state_before(const WrittenPoint &point, CommandId command)
 	return state;
 }
 
+/* A name without a foreign table in that schema may be an alias of any collection. */
+void renew_local_plans(const RemoteTable &written)
+{
+	const Oid table =
+		get_relname_relid(bounded_sql_name(written.collection).data(), get_namespace_oid(kRemoteSchema, true));
+	if (OidIsValid(table))
+		renew_plans(table, PlanSource::kLocalTables);
+	else
+		renew_all_plans(PlanSource::kLocalTables);
+}
+
 } /* namespace */
 
 const WriteTarget *write_target(Oid table, Oid user, const WriteForm &form)
@@ -261,11 +275,8 @@ void add_pending_row(const WriteTarget *target, std::string_view row)
 	WrittenCollection &collection = *target->collection;
 	const LoggedHead head = {static_cast<uint32>(row.size()), target->number, GetCurrentCommandId(true)};
 	const int64 place = pending.log.size();
-	if (collection.first_place < 0) {
-		renew_plans(target->table, PlanSource::kLocalTables);
-		renew_plans(get_relname_relid(target->remote.collection, get_namespace_oid(kRemoteSchema, true)),
-					PlanSource::kLocalTables);
-	}
+	if (collection.first_place < 0)
+		renew_local_plans(target->remote);
 	if (pending.starts.empty() || pending.starts.back().subtransaction < GetCurrentSubTransactionId())
 		pending.starts.push_back({GetCurrentSubTransactionId(), place});
 	pending.log.append({reinterpret_cast<const char *>(&head), sizeof(head)}, row);
@@ -278,6 +289,11 @@ void add_pending_row(const WriteTarget *target, std::string_view row)
 bool has_pending_writes(Oid table, CommandId command)
 {
 	return pending.log.size() > 0 && collection_before(remote_table(table, InvalidOid), command) != nullptr;
+}
+
+bool has_pending_writes(const WriteTarget &target, CommandId command)
+{
+	return has_rows_before(*target.collection, command);
 }
 
 PendingRow pending_row_at(int64 place)

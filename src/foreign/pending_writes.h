@@ -2,8 +2,8 @@
  * pending_writes.h: the rows that a transaction has written, until commit.h sends them.
  *
  * They wait in a row_log.h. A rollback discards them, also one to a savepoint. The first read after a write makes an
- * index of them, which takes about 100 bytes of memory for each. Two tables have the same collection if they name
- * the same server and collection. All that is returned lasts until the transaction ends, unless a comment says less.
+ * index of them, which takes about 100 bytes of memory for each. Tables share their rows if is_same_collection()
+ * of aliases.h holds. All that is returned lasts until the transaction ends, unless a comment says less.
  */
 #pragma once
 
@@ -44,6 +44,7 @@ void add_pending_row(const WriteTarget *target, std::string_view row);
 
 /* Whether a command before that one has written to the table's collection. InvalidCommandId follows all. */
 bool has_pending_writes(Oid table, CommandId command);
+bool has_pending_writes(const WriteTarget &target, CommandId command);
 
 /* ---- rows by their places in the log ---- */
 

@@ -16,6 +16,7 @@ extern "C" {
 #include "candidates/source.h"
 #include "foreign/groups.h"
 #include "foreign/own_rows.h"
+#include "foreign/own_tables.h"
 #include "foreign/row_locks.h"
 
 namespace vecext::foreign {
@@ -50,12 +51,14 @@ bool is_incomplete_list(NullableDatum keys)
 
 class RemoteScan {
 public:
-	explicit RemoteScan(ForeignScanState *node)
+	RemoteScan(ForeignScanState *node, bool is_only_explained)
 		: node_(node), scan_(castNode(ForeignScan, node->ss.ps.plan)),
 		  memory_(AllocSetContextCreate(CurrentMemoryContext, "vecext_fdw scan", ALLOCSET_DEFAULT_SIZES))
 	{
 		private_bytes(kScanPlan).copy(reinterpret_cast<char *>(&plan_), sizeof(plan_));
 		table_ = remote_table(plan_.table, plan_.user);
+		if (!is_only_explained)
+			refuse_scan_behind_own_tables(table_, node->ss.ps.state->es_snapshot->curcid);
 		Relation relation = table_open(plan_.table, NoLock);
 		shape_ = CreateTupleDescCopy(RelationGetDescr(relation));
 		table_close(relation, NoLock);
@@ -353,8 +356,8 @@ RemoteScan *scan_of(const ForeignScanState *node)
 
 void add_scan_methods(FdwRoutine *routine)
 {
-	routine->BeginForeignScan = [](ForeignScanState *node, int) {
-		node->fdw_state = candidates::create<RemoteScan>(node);
+	routine->BeginForeignScan = [](ForeignScanState *node, int flags) {
+		node->fdw_state = candidates::create<RemoteScan>(node, (flags & EXEC_FLAG_EXPLAIN_ONLY) != 0);
 	};
 	routine->IterateForeignScan = [](ForeignScanState *node) { return scan_of(node)->next(); };
 	routine->ReScanForeignScan = routine->EndForeignScan = [](ForeignScanState *node) { scan_of(node)->end_pass(); };

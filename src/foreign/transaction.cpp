@@ -9,6 +9,7 @@ extern "C" {
 #include "access/xact.h"
 }
 
+#include "foreign/aliases.h"
 #include "foreign/commit.h"
 #include "foreign/row_locks.h"
 #include "foreign/view_plans.h"
@@ -31,6 +32,7 @@ void at_transaction_event(XactEvent event, void *)
 		send_pending_rows();
 	end_pending_writes(!is_ahead);
 	end_row_locks();
+	forget_aliases();
 	renew_all_plans(PlanSource::kWrapperForWrites);
 }
 

@@ -121,13 +121,35 @@ def test_a_single_node_has_the_procedures_and_serves_a_foreign_table_over_tls(a)
     sql(f"ALTER SERVER search OPTIONS (ca_file '{files['tls.ca_cert']}'); {importing}")
     fill(sql, "alone", 20)
     same((sql("DELETE FROM qdrant.alone WHERE id < '5'"), Session(node).count("alone")), (5, 15))
-    own = Session(node)
-    own("IMPORT FOREIGN SCHEMA qdrant LIMIT TO (alone) FROM SERVER vecextd INTO public")
-    both = "BEGIN; DELETE FROM alone WHERE id = '7'; DELETE FROM qdrant.alone WHERE id = '7'; COMMIT"
-    own.refuses("0A000", both, "both lock and write")
-    own("DROP FOREIGN TABLE alone")
+    the_view_and_a_foreign_table_do_not_mix(Session(node))
     dumps_are_restored(node)
     node.stop()
+
+
+def the_view_and_a_foreign_table_do_not_mix(sql):
+    long = "ä" * 40
+    sql.create(long)
+    sql("CALL qdrant_admin.set_alias('other', 'alone')")
+    long_view = sql.one("SELECT oid::regclass::text FROM pg_class WHERE relname ~ '^ä' AND relkind = 'v'")
+    for collection, view in (("alone", "qdrant.alone"), ("other", "qdrant.alone"), (long, long_view)):
+        sql(f"CREATE FOREIGN TABLE far (id point_id) SERVER vecextd OPTIONS (collection '{collection}')")
+        sql(f"DEALLOCATE ALL; PREPARE near AS TABLE {view}; EXECUTE near")
+        to_view, to_far = (f"INSERT INTO {table} (id) VALUES (70)" for table in (view, "far"))
+        for steps, message in (
+            (f"{to_far}; EXECUTE near", "through its view or table after"),
+            (f"{to_far}; DELETE FROM {view} WHERE id = 70", "through its view or table after"),
+            (f"{to_view}; SELECT count(*) FROM far", "through a foreign table after"),
+            (f"{to_view}; {to_far}; COMMIT", "both lock and write"),
+        ):
+            sql.refuses("0A000", f"BEGIN; {steps}", message)
+            sql("ROLLBACK")
+        for write in (to_view, to_far):
+            sql(f"BEGIN; SAVEPOINT s; {write}; EXPLAIN TABLE far; EXPLAIN TABLE {view}; ROLLBACK TO s")
+            same((sql("TABLE far EXCEPT SELECT id FROM " + view), sql("COMMIT")), ([], -1))
+        same(sql(f"INSERT INTO {view} (id) SELECT id FROM far WHERE id = 70"), 0)
+        sql("DROP FOREIGN TABLE far")
+    sql("CALL qdrant_admin.drop_alias('other')")
+    sql("CALL qdrant_admin.drop_collection(%s)", long)
 
 
 def dumps_are_restored(node):

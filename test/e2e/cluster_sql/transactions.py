@@ -121,6 +121,23 @@ def test_one_of_several_sessions_claims_a_point(a, b):
     same((claims, len(claims)), (Session(a)(stored), 40))
 
 
+def test_own_writes_are_seen_under_every_name_of_a_collection(a):
+    sql = Session(a)
+    sql.create("named", shard_number=1, replication_factor=3)
+    sql("CALL qdrant_admin.set_alias('nick', 'named')")
+    sql("CALL qdrant_admin.set_alias('pet', 'named')")
+    sql("IMPORT FOREIGN SCHEMA qdrant LIMIT TO (nick, pet) FROM SERVER vecextd INTO public")
+    names = ("nick", "qdrant.named", "pet")
+    sql("PREPARE named AS SELECT id, payload -> 'seen' FROM qdrant.named; EXECUTE named")
+    sql("BEGIN; INSERT INTO nick (id, payload) VALUES (1, '{}')")
+    same((sql("EXECUTE named"), sql.one("SELECT count(*) FROM qdrant.ledger WHERE id = 1")), ([("1", None)], 1))
+    for _ in range(2):  # of a pending point, and of a stored one
+        same([sql(SEEN.format(name)) for name in names], [1, 1, 1])
+        sql("COMMIT; BEGIN")
+    sql("ROLLBACK; DROP FOREIGN TABLE nick, pet")
+    same(sql("EXECUTE named"), [("1", 6)])
+
+
 def test_own_writes_keep_shard_keys_apart(a, b):
     sql = Session(a)
     sql.create("rooms", vectors=DOT, sharding_method="custom")

@@ -1,0 +1,126 @@
+/*
+ * own_tables.cpp: see own_tables.h.
+ */
+#include "vecext/bounded_name.h"
+
+#include "foreign/pending_writes.h"
+
+#include "foreign/own_tables.h"
+
+extern "C" {
+#include "access/relation.h"
+#include "access/xact.h"
+#include "catalog/namespace.h"
+#include "rewrite/rewriteHandler.h"
+#include "utils/builtins.h"
+#include "utils/lsyscache.h"
+}
+
+#include "foreign/aliases.h"
+
+namespace vecext::foreign {
+
+namespace {
+
+/* The view of a collection in this database. */
+struct OwnView {
+	Oid oid = InvalidOid;
+	List *tables = NIL;      /* of the Oids that hold its points */
+	bool is_of_peer = false; /* then it reads through the wrapper whenever that is needed */
+
+	const char *name() const { return quote_qualified_identifier(kViewSchema, get_rel_name(oid)); }
+
+	bool has_lock(LOCKMODE least) const
+	{
+		ListCell *cell;
+		foreach (cell, tables)
+			if (pg::holds_lock(lfirst_oid(cell), least))
+				return true;
+		return false;
+	}
+};
+
+bool collect_tables(Node *node, void *context)
+{
+	if (node && IsA(node, RangeTblEntry)) {
+		const auto *entry = castNode(RangeTblEntry, node);
+		auto *view = static_cast<OwnView *>(context);
+		if (entry->relkind == RELKIND_RELATION || entry->relkind == RELKIND_PARTITIONED_TABLE)
+			view->tables = lappend_oid(view->tables, entry->relid);
+		view->is_of_peer |= entry->relkind == RELKIND_FOREIGN_TABLE;
+		return false;
+	}
+	if (node && IsA(node, Query))
+		return pg::walk_query(castNode(Query, node), collect_tables, context, QTW_EXAMINE_RTES_BEFORE);
+	return node && pg::walk_expression(node, collect_tables, context);
+}
+
+Oid view_named(const char *collection)
+{
+	const Oid schema = get_namespace_oid(kViewSchema, true);
+	const Oid oid = get_relname_relid(bounded_sql_name(collection).data(), schema);
+	return get_rel_relkind(oid) == RELKIND_VIEW ? oid : InvalidOid;
+}
+
+/* An alias has no view. */
+OwnView own_view_of(const RemoteTable &table)
+{
+	OwnView view;
+	if (strcmp(table.endpoint.name, kOwnServer) != 0)
+		return view;
+	view.oid = view_named(table.collection);
+	if (!OidIsValid(view.oid) && OidIsValid(get_namespace_oid(kViewSchema, true)))
+		view.oid = view_named(collection_behind(table));
+	if (Relation relation = OidIsValid(view.oid) ? try_relation_open(view.oid, AccessShareLock) : nullptr) {
+		collect_tables(reinterpret_cast<Node *>(get_view_query(relation)), &view);
+		relation_close(relation, AccessShareLock);
+	}
+	return view;
+}
+
+[[noreturn]] void refuse_read(const RemoteTable &table, const OwnView &view, const char *reader, const char *writer)
+{
+	ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+					errmsg("cannot read collection \"%s\" through %s after this transaction wrote to it through %s",
+						   table.collection, reader, writer),
+					errhint("In one transaction, use either %s or foreign tables.", view.name())));
+}
+
+constexpr char kByTables[] = "its view or table", kByWrapper[] = "a foreign table";
+
+} /* namespace */
+
+void refuse_tables_behind_pending_rows(const QueryDesc *query)
+{
+	if (end_of_pending_rows() == 0 || !query->snapshot)
+		return;
+	for (const WriteTarget *target : all_write_targets()) {
+		if (target->number != target->collection_number || !has_pending_writes(*target, query->snapshot->curcid))
+			continue;
+		const OwnView view = own_view_of(target->remote);
+		ListCell *cell;
+		foreach (cell, view.is_of_peer ? NIL : query->plannedstmt->rtable)
+			if (list_member_oid(view.tables, lfirst_node(RangeTblEntry, cell)->relid))
+				refuse_read(target->remote, view, kByTables, kByWrapper);
+	}
+}
+
+/* A statement takes its locks before it starts. So a lock alone does not tell of an earlier write. */
+void refuse_scan_behind_own_tables(const RemoteTable &table, CommandId command)
+{
+	if (command == FirstCommandId || !TransactionIdIsValid(GetTopTransactionIdIfAny()))
+		return;
+	if (const OwnView view = own_view_of(table); !view.is_of_peer && view.has_lock(RowExclusiveLock))
+		refuse_read(table, view, kByWrapper, kByTables);
+}
+
+void refuse_own_locks(const RemoteTable &table)
+{
+	if (const OwnView view = own_view_of(table); view.has_lock(RowShareLock))
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("a transaction cannot both lock and write collection \"%s\"", table.collection),
+						errhint("The view %s has taken locks. Use only the foreign table for writes and FOR UPDATE.",
+								view.name())));
+}
+
+} /* namespace vecext::foreign */

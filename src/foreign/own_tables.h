@@ -1,0 +1,27 @@
+/*
+ * own_tables.h: refuses what cannot work when a transaction reaches a collection both through the wrapper and through
+ * the tables of this database.
+ *
+ * That can happen only with the server kOwnServer. Rows of the wrapper wait in the session until COMMIT, and vecextd
+ * sees the tables' rows only after it. The functions raise 0A000.
+ */
+#pragma once
+
+#include "foreign/options.h"
+
+extern "C" {
+#include "executor/execdesc.h"
+}
+
+namespace vecext::foreign {
+
+/* Before the executor starts: a single node's tables would not show the pending rows. */
+void refuse_tables_behind_pending_rows(const QueryDesc *query);
+
+/* Before a scan by that command: vecextd would not show what earlier commands wrote to a single node's tables. */
+void refuse_scan_behind_own_tables(const RemoteTable &table, CommandId command);
+
+/* Before rows are sent: vecextd would wait for this transaction's locks, while the transaction waits for vecextd. */
+void refuse_own_locks(const RemoteTable &table);
+
+} /* namespace vecext::foreign */
