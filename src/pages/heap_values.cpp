@@ -9,7 +9,6 @@ extern "C" {
 #include "catalog/index.h"
 #include "executor/executor.h"
 #include "optimizer/optimizer.h"
-#include "optimizer/optimizer.h"
 }
 
 #include "pg/read_ahead.h"

@@ -49,6 +49,7 @@ CREATE TABLE example (name, examples, least_recall) AS VALUES
 	('sum', 'vecquery_sum_scores(ARRAY[%s, %s], ARRAY[%s])', 0.9),
 	('difference', 'vecquery_sum_scores(ARRAY[%s], ARRAY[%s])', 0.9),
 	('sum of negatives', 'vecquery_sum_scores(ARRAY[%s], ARRAY[%s, %s])', 0.9),
+	('only negatives', 'vecquery_best_score(''{}''::vector[], ARRAY[%s, %s])', 0.9),
 	('discovery', 'vecquery_discover(%s, ARRAY[%s], ARRAY[%s])', 0.9),
 	('context', 'vecquery_context(ARRAY[%s], ARRAY[%s])', 0.9);
 
@@ -65,6 +66,10 @@ BEGIN
 	RETURN NEXT is_clean(class || ' matches its table');
 	DROP INDEX lists;
 END $$;
+CREATE INDEX lists ON item USING inverted (v vector_l2_ops);
+SELECT cmp_ok((scan_of(filled('SELECT v <-> vecquery_sum_scores(''{}''::vector[], ARRAY[%L::vector]) d FROM item ORDER BY d LIMIT 10'))
+	->> 'Distances Computed')::int, '<', 200, 'a query that only repels measures few rows');
+DROP INDEX lists;
 SELECT test_class(type || metric, operator, value)
 FROM (VALUES ('vector', 'v'), ('halfvec', 'v::halfvec(384)')) t(type, value),
 	(VALUES ('_l2_ops', '<->'), ('_ip_ops', '<#>'), ('_cosine_ops', '<=>')) m(metric, operator);

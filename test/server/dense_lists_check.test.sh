@@ -17,7 +17,7 @@ centre 19 200 7f7f checksum
 piece 17 18 01 malformed row
 pending 17 160 0000c07f no valid vector
 header 6 0 01 the header contradicts
-head 10 304 ffff malformed head
+head 10 316 ffff malformed head
 bits 12 0 5555aaaa wrong code
 document 12 1280 ffffffff does not match the row map
 row 12 1408 ffff does not match the row map

@@ -76,16 +76,18 @@ struct Estimate {
 class Query {
 public:
 	/* The values must be of RowKind::kCoded, and not all zero under kInnerProduct. Without a coder, only of_values()
-	 * and graph_distance() work. */
-	Query(Arena arena, Metric metric, std::span<const float> values, const Coder *coder);
+	 * and graph_distance() work. With `is_negated`, all estimates have the other sign, so a search finds the farthest
+	 * rows. */
+	Query(Arena arena, Metric metric, std::span<const float> values, const Coder *coder, bool is_negated = false);
 
 	Estimate of_values(const float *row) const noexcept;
 	Estimate of_code(const uint8_t *code) const noexcept;
-	/* From the result of the SQL operator. Infinities keep their sign. */
+	/* From the result of the SQL operator, which the caller has negated if need be. Infinities keep their sign. */
 	float graph_distance(double operator_distance) const noexcept;
 
 	/* The rest is for src/core/ivf. These are the products of the centred query with coded points. */
 	void products(const uint8_t *codes, size_t stride, uint32_t count, float *out) const noexcept;
+	float sign() const { return sign_; }
 	const Coder *coder() const { return coder_; }
 	const QuantizedQuery &fine() const { return fine_; }
 	const CodeQuery &coarse() const { return coarse_; }
@@ -94,7 +96,7 @@ private:
 	Metric metric_;
 	const Coder *coder_;
 	std::span<float> values_; /* times scale_ */
-	float scale_ = 1;
+	float scale_ = 1, sign_;
 	QuantizedQuery fine_;
 	CodeQuery coarse_ = {};
 };

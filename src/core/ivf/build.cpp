@@ -53,7 +53,7 @@ public:
 			status = assign_rows(clusters);
 		if (!status.is_ok())
 			return status;
-		plan_lists();
+		plan_lists(clusters.count_by_direction());
 		distribute();
 		write_buckets(segment, lists, codes);
 		return status;
@@ -128,12 +128,11 @@ private:
 	}
 
 	/* Copies of a row share one cluster, however many they are. A large cluster is cut into several lists. */
-	void plan_lists()
+	void plan_lists(uint32_t by_direction)
 	{
 		constexpr uint64_t kLeastCut = 1024, kMeansPerCut = 16;
 		const uint64_t capacity = options_.memory_limit / 4 * 3 / record_bytes_;
-		const uint64_t longest =
-			std::min(capacity, std::max(kLeastCut, kMeansPerCut * rows_->size() / clusters_.size()));
+		const uint64_t longest = std::min(capacity, std::max(kLeastCut, kMeansPerCut * rows_->size() / by_direction));
 		uint32_t documents = 0;
 		for (Counters &cluster : clusters_) {
 			const Counters count = std::exchange(cluster, {entries_, documents});
@@ -143,6 +142,8 @@ private:
 			entries_ += count.entries;
 			documents += count.homes;
 		}
+		first_far_ = clusters_[by_direction].entries;
+		first_near_ = clusters_[by_direction + 1].entries;
 		for (const uint32_t end : list_ends_) {
 			if (buckets_.empty() || end - buckets_.back().first > capacity)
 				buckets_.push_back({buckets_.empty() ? 0 : buckets_.back().end, end,
@@ -170,6 +171,13 @@ private:
 		});
 	}
 
+	ListKind kind_at(uint32_t place) const
+	{
+		return place >= first_near_  ? ListKind::kNearRows
+			   : place >= first_far_ ? ListKind::kFarRows
+									 : ListKind::kByDirection;
+	}
+
 	/* The fine codes of a bucket come before its lists. So the pages that searches read most lie together. */
 	void write_buckets(postings::SegmentWriter &segment, ListWriter &lists, StreamWriter &codes)
 	{
@@ -189,7 +197,7 @@ private:
 					codes.append(record_at(place) + sizeof record, coder_->code_bytes());
 				}
 			for (uint32_t first = bucket.first; first < bucket.end; first = *list_end++)
-				lists.add_list(record_at(first), *list_end - first);
+				lists.add_list(record_at(first), *list_end - first, kind_at(first));
 		}
 		arena_.release(records);
 	}
@@ -204,7 +212,8 @@ private:
 	Spool memberships_;
 	std::span<Counters> clusters_;
 	uint32_t entries_ = 0;
-	ArenaVector<uint32_t> list_ends_; /* places */
+	uint32_t first_far_ = 0, first_near_ = 0; /* places */
+	ArenaVector<uint32_t> list_ends_;         /* places */
 	ArenaVector<Bucket> buckets_;
 };
 

@@ -45,7 +45,7 @@ Status with_team(const BuildOptions &options, uint32_t centres, uint32_t padded,
 } /* namespace */
 
 Clusters::Clusters(Arena arena, const Coder &coder, const float *mean, uint64_t rows, const BuildOptions &options)
-	: arena_(arena), coder_(&coder), mean_(mean), options_(options)
+	: arena_(arena), coder_(&coder), mean_(mean), options_(options), rows_(rows)
 {
 	const size_t row_bytes = batch::RoundedRows::bytes_per_row(coder.padded());
 	const uint64_t affordable = options.memory_limit / 4 * 3 / row_bytes;
@@ -59,11 +59,12 @@ Clusters::Clusters(Arena arena, const Coder &coder, const float *mean, uint64_t 
 	sample_ = arena.allocate<int8_t>(sample_size_ * row_bytes);
 	centres_ = arena.allocate<int8_t>(count_ * row_bytes);
 	direction_ = arena.allocate<float>(coder.padded());
+	sample_squares_ = arena.allocate<float>(sample_size_);
 }
 
 void Clusters::set_sample(uint32_t place, const uint8_t *code)
 {
-	find_direction(code, direction_);
+	sample_squares_[place] = find_direction(code, direction_);
 	batch::RoundedRows(sample_, coder_->padded()).set(place, direction_);
 }
 
@@ -71,6 +72,7 @@ Status Clusters::learn()
 {
 	if (sample_size_ == 0)
 		return Status::ok();
+	learn_usual_squares();
 	const uint32_t padded = coder_->padded();
 	const auto work = [&](batch::SearchTeam &team, const batch::Workspace &workspace) {
 		count_ = batch::Cells::learn_centres(team, workspace, {sample_, padded}, sample_size_,
@@ -79,6 +81,23 @@ Status Clusters::learn()
 	const Status status = with_team(options_, count_, padded, size_t{sample_size_} * 2 * sizeof(uint32_t), work);
 	arena_.release(sample_);
 	return status;
+}
+
+/* Every search scans the outliers. So each of their clusters has at most as many rows as 16 usual lists. */
+void Clusters::learn_usual_squares()
+{
+	constexpr float kLeastFactor = 2 * 2;
+	constexpr double kRowsPerRoot = 8, kGreatestShare = 0.05;
+	const std::span squares(sample_squares_, sample_size_);
+	std::ranges::sort(squares);
+	const double share = std::min(kRowsPerRoot / std::sqrt(static_cast<double>(rows_)), kGreatestShare);
+	const auto tail = static_cast<size_t>(share * sample_size_);
+	const float median = squares[sample_size_ / 2];
+	if (coder_->metric() != Metric::kCosine)
+		greatest_square_ = std::max(median * kLeastFactor, squares[sample_size_ - 1 - tail]);
+	if (coder_->metric() == Metric::kL2)
+		least_square_ = std::min(median / kLeastFactor, squares[tail]);
+	arena_.release(sample_squares_);
 }
 
 Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships) const
@@ -96,10 +115,10 @@ Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships)
 			const batch::RoundedRows guests(&room[guest_bytes * (&search - team.searches.data())], padded);
 			std::vector<uint32_t> numbers(end - first);
 			std::iota(numbers.begin(), numbers.end(), 0);
-			std::vector<float> direction(padded);
+			std::vector<float> direction(padded), squares(numbers.size());
 			const auto find_nearest = [&](uint32_t k) {
 				for (const uint32_t i : numbers) {
-					find_direction(codes + (first + i) * coder_->code_bytes(), direction.data());
+					squares[i] = find_direction(codes + (first + i) * coder_->code_bytes(), direction.data());
 					if (k > 1)
 						turn_away(memberships[first + i].home, direction.data());
 					guests.set(i, direction.data());
@@ -109,12 +128,15 @@ Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships)
 			const std::span<const batch::NearRow> homes = find_nearest(1);
 			for (const uint32_t i : numbers)
 				memberships[first + i].home = homes[i].row < count_ ? static_cast<uint16_t>(homes[i].row) : 0;
-			if (options_.lists_per_row == 1)
-				return;
-			const std::span<const batch::NearRow> pairs = find_nearest(2);
+			const auto pairs = options_.lists_per_row > 1 ? find_nearest(2) : std::span<const batch::NearRow>();
 			for (const size_t i : numbers) {
 				Membership &row = memberships[first + i];
-				const uint32_t second = pairs[2 * i + (pairs[2 * i].row == row.home ? 1 : 0)].row;
+				if (squares[i] > greatest_square_ || squares[i] < least_square_) {
+					row.home = static_cast<uint16_t>(count_ + (squares[i] < least_square_ ? 1 : 0));
+					continue;
+				}
+				const uint32_t second =
+					pairs.empty() ? count_ : pairs[2 * i + (pairs[2 * i].row == row.home ? 1 : 0)].row;
 				row.second = second < count_ ? static_cast<uint16_t>(second) : Membership::kNone;
 			}
 		});
@@ -122,13 +144,15 @@ Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships)
 	return with_team(options_, count_, padded, guest_bytes * options_.threads, work);
 }
 
-void Clusters::find_direction(const uint8_t *code, float *direction) const
+float Clusters::find_direction(const uint8_t *code, float *direction) const
 {
 	const uint32_t padded = coder_->padded();
 	coder_->widen(code, direction);
 	for (uint32_t d = 0; d < padded; d++)
 		direction[d] -= mean_[d];
+	const float square = ordered_dot(direction, direction, padded);
 	normalise(direction, padded, direction);
+	return square;
 }
 
 /* The second cluster should serve the queries that miss the home. So it is chosen mostly by the part of the row that

@@ -1,10 +1,15 @@
 /*
  * clusters.h: groups the rows of a segment by their direction from its mean.
  *
+ * A row that lies much farther from the mean than most is likely to be among the best of any query by inner product.
+ * One that lies much nearer is so by L2. Their direction says little, so these *outliers* get two clusters of their own.
+ *
  * The k-means is that of batch::Cells, which has threads and destructors. They last for one call, during which only
  * BuildOptions::interrupts is called. Functions return kOutOfMemory or kCancelled.
  */
 #pragma once
+
+#include <cmath>
 
 #include "core/batch/rounded_rows.h"
 #include "vecext/ivf/build.h"
@@ -30,21 +35,29 @@ public:
 	void set_sample(uint32_t place, const uint8_t *code);
 	Status learn();
 
-	uint32_t count() const { return count_; }
+	/* The clusters of the outliers are the last ones: first the far rows, then the near ones. Clusters may be empty. */
+	uint32_t count() const { return count_ + kOutlierClusters; }
+	uint32_t count_by_direction() const { return count_; }
 	/* `codes` has one for each membership. */
 	Status assign(const uint8_t *codes, std::span<Membership> memberships) const;
 
 private:
-	void find_direction(const uint8_t *code, float *direction) const;
+	static constexpr uint32_t kOutlierClusters = 2;
+
+	/* Returns the row's squared distance from the mean. */
+	float find_direction(const uint8_t *code, float *direction) const;
+	void learn_usual_squares();
 	void turn_away(uint32_t home, float *direction) const;
 
 	Arena arena_;
 	const Coder *coder_;
 	const float *mean_;
 	BuildOptions options_;
+	uint64_t rows_;
 	uint32_t count_ = 1, sample_size_ = 0;
 	int8_t *sample_ = nullptr, *centres_ = nullptr; /* rounded rows */
-	float *direction_ = nullptr;
+	float *direction_ = nullptr, *sample_squares_ = nullptr;
+	float least_square_ = 0, greatest_square_ = HUGE_VALF; /* of the rows that are no outliers */
 };
 
 } /* namespace vecext::ivf */

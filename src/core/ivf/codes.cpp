@@ -153,8 +153,9 @@ bool Coder::is_valid_code(const uint8_t *code) const noexcept
 
 /* The length of a query changes no order by inner product. But the errors of codes are least for a query that is
  * about as long as the rows. */
-Query::Query(Arena arena, Metric metric, std::span<const float> values, const Coder *coder)
-	: metric_(metric), coder_(coder), values_(arena.allocate<float>(values.size()), values.size())
+Query::Query(Arena arena, Metric metric, std::span<const float> values, const Coder *coder, bool is_negated)
+	: metric_(metric), coder_(coder), values_(arena.allocate<float>(values.size()), values.size()),
+	  sign_(is_negated ? -1 : 1)
 {
 	if (metric != Metric::kL2)
 		scale_ = (metric == Metric::kInnerProduct && coder != nullptr ? coder->row_length() : 1) /
@@ -173,13 +174,13 @@ Estimate Query::of_values(const float *row) const noexcept
 	constexpr float kRounding = 1e-5F;
 	if (metric_ == Metric::kL2) {
 		const float distance = kernels().l2_squared_f32(values_.data(), row, values_.size());
-		return {distance, distance * kRounding};
+		return {sign_ * distance, distance * kRounding};
 	}
 	const CosineTerms terms = kernels().cosine_f32(values_.data(), row, values_.size());
 	const float lengths = std::sqrt(terms.norm_a) * std::sqrt(terms.norm_b);
 	if (metric_ == Metric::kCosine)
-		return {2 - 2 * terms.dot / lengths, kRounding};
-	return {-terms.dot, lengths * kRounding};
+		return {sign_ * (2 - 2 * terms.dot / lengths), kRounding};
+	return {sign_ * -terms.dot, lengths * kRounding};
 }
 
 /* Near a row, the code errs less than the query's rounding to 8 bits, which the quantizer does not count. */
@@ -190,7 +191,7 @@ Estimate Query::of_code(const uint8_t *code) const noexcept
 	const float distance = bounded(fine_.estimate(code));
 	const float error = fine_.error(code, distance) + kQueryRounding * factors.error * fine_.norm +
 						kFloatRounding * (std::fabs(fine_.base) + std::fabs(factors.add));
-	return {distance, bounded(error, kLargestFloat / 8)};
+	return {sign_ * distance, bounded(error, kLargestFloat / 8)};
 }
 
 float Query::graph_distance(double operator_distance) const noexcept

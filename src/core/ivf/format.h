@@ -37,14 +37,16 @@ static_assert(sizeof(SegmentHeader) == 48);
 struct ListHead {
 	uint32_t first_block, blocks;
 	float mean_square; /* the squared length of the coded mean, from the index's centre */
-	/* Lists are ranked by offset - stretch * product_weight() * (the query's product with this mean, less that with
-	 * the segment's). */
-	float offset, stretch;
+	/* A list is ranked by the best point on a ray from the segment's mean through its own. A *stretch* t is a place on
+	 * that ray, and has the key t * (slope - product_weight() * p) + t² * curvature. Here p is the query's product with
+	 * this mean, less that with the segment's. The rows lie about as far out as these two stretches. */
+	float slope, curvature, least_stretch, greatest_stretch;
 	/* The standard deviation of an entry's estimate, for each unit of its scale and of the query's distance from the
 	 * mean. */
 	float error;
+	uint32_t has_outliers; /* 1 if every search scans it, else 0 */
 };
-static_assert(sizeof(ListHead) == 24);
+static_assert(sizeof(ListHead) == 36);
 
 /* It follows the 1-bit codes of a block. A free slot has an infinite `add`. */
 struct BlockEntries {

@@ -82,8 +82,9 @@ private:
 			/* A head has the factors of Coder::encode_point(). */
 			for (float &value : std::span(mean_, coder_->padded()))
 				value *= -coder_->product_weight();
-			if (head.first_block != blocks_ || (head.blocks == 0) != (list == 0) ||
-				!std::isfinite(mean_[0] + head.mean_square + head.offset + head.stretch + head.error))
+			if (head.first_block != blocks_ || (head.blocks == 0) != (list == 0) || head.has_outliers > 1 ||
+				!std::isfinite(mean_[0] + head.mean_square + head.slope + head.curvature + head.least_stretch +
+							   head.greatest_stretch + head.error))
 				return segment_->source.corrupt("a list has a malformed head");
 			for (uint32_t i = 0; i < head.blocks; i++)
 				if (!verify_block())

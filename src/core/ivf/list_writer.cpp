@@ -42,23 +42,32 @@ ListWriter::ListWriter(Arena arena, const Coder &coder, postings::SegmentWriter 
 	  blocks_(arena, segment, PageKind::kLists), segment_mean_(arena.allocate<float>(coder.padded())),
 	  mean_(arena.allocate<float>(coder.padded())), point_(arena.allocate<float>(coder.padded())),
 	  centre_(arena.allocate<float>(coder.padded())), head_(arena.allocate<uint8_t>(sizes_.code)),
-	  bits_(arena.allocate<uint64_t>(coder.padded() / 64)),
+	  segment_head_(arena.allocate<uint8_t>(sizes_.code)), bits_(arena.allocate<uint64_t>(coder.padded() / 64)),
 	  block_(arena.allocate<uint64_t>(sizes_.block_codes / sizeof(uint64_t)))
 {
 	lengths_.init(arena, 0);
+	squares_.init(arena, 0);
 	coder.quantizer().rotation.apply(coder.quantizer().state->centre(), centre_);
 	std::fill_n(segment_mean_, coder.padded(), 0.0F);
 	find_mean(sample, mean_);
 	std::copy_n(mean_, coder.padded(), segment_mean_);
+	std::copy_n(head_, sizes_.code, segment_head_);
 	write_head({});
 }
 
-void ListWriter::add_list(const uint8_t *records, size_t count)
+void ListWriter::add_list(const uint8_t *records, size_t count, ListKind kind)
 {
 	const size_t stride = sizeof(EntryRecord) + sizes_.code;
-	const float spread = find_mean({records + sizeof(EntryRecord), stride, count}, mean_);
+	find_mean({records + sizeof(EntryRecord), stride, count}, mean_);
 	const auto blocks = static_cast<uint32_t>((count + kBlockSlots - 1) / kBlockSlots);
-	ListHead head = head_for(spread, blocks);
+	ListHead head = head_for(blocks);
+	head.has_outliers = kind != ListKind::kByDirection ? 1 : 0;
+	/* The mean of a few long rows is itself long, and the errors of codes grow with the query's distance from it. */
+	if (kind == ListKind::kFarRows) {
+		std::copy_n(segment_mean_, coder_->padded(), mean_);
+		std::copy_n(segment_head_, sizes_.code, head_);
+		head.mean_square = ordered_dot(mean_, mean_, coder_->padded());
+	}
 	for (size_t first = 0; first < count; first += kBlockSlots)
 		if (write_block(records + first * stride, std::min<size_t>(count - first, kBlockSlots)))
 			head.error = kErrorOfCloseRows;
@@ -74,7 +83,7 @@ void ListWriter::finish(SegmentHeader &header)
 }
 
 /* The scale of a code is nearly proportional to the row's distance from the centre. */
-float ListWriter::find_mean(CodeArray codes, float *mean)
+void ListWriter::find_mean(CodeArray codes, float *mean)
 {
 	const uint32_t padded = coder_->padded();
 	const auto length_of = [&](size_t i) { return -factors_of_code(codes[i], padded).scale; };
@@ -85,44 +94,52 @@ float ListWriter::find_mean(CodeArray codes, float *mean)
 	std::ranges::nth_element(lengths_, median);
 	const float longest = kOutlierFactor * *median;
 	const float share = 1 / static_cast<float>(std::ranges::count_if(lengths_, [&](float x) { return x <= longest; }));
-	float spread = 0;
+	squares_.clear();
 	std::fill_n(mean, padded, 0.0F);
 	for (size_t i = 0; i < codes.count; i++) {
 		if (length_of(i) > longest)
 			continue;
 		coder_->widen(codes[i], point_);
-		spread += share * squared_distance(point_, segment_mean_, padded);
+		squares_.push_back(squared_distance(point_, segment_mean_, padded));
 		for (uint32_t d = 0; d < padded; d++)
 			mean[d] += share * point_[d];
 	}
 	coder_->encode_point(mean, head_);
-	return spread;
 }
 
-/* The mean of a wide list is short, so it would be near to every query. A list is ranked by the point in the
- * direction of its mean that lies as far out as its rows. By cosine that is on the unit sphere. Otherwise the
- * lengths of these points would decide the order for a query that is far from all rows. */
-ListHead ListWriter::head_for(float spread, uint32_t blocks)
+/* The mean of a wide list is short, so it would be near to every query. A list is ranked by a point in the direction
+ * of its mean that lies as far out as its rows. By cosine that is on the unit sphere. Otherwise the lengths of these
+ * points would decide the order for a query that is far from all rows. */
+ListHead ListWriter::head_for(uint32_t blocks)
 {
-	constexpr float kMostStretch = 16;
+	constexpr float kMostStretch = 16, kTail = 0.1F;
 	const uint32_t padded = coder_->padded();
-	const float square = squared_distance(mean_, segment_mean_, padded);
-	float stretch = std::sqrt(spread / square);
-	if (coder_->metric() == Metric::kCosine) {
-		float outward = 0, room = 1;
-		for (uint32_t d = 0; d < padded; d++) {
-			const float start = centre_[d] + segment_mean_[d];
-			outward += start * (mean_[d] - segment_mean_[d]);
-			room -= start * start;
-		}
-		stretch = (std::sqrt(outward * outward + square * std::max(room, 0.0F)) - outward) / square;
-	}
-	stretch = bounded(stretch, kMostStretch);
 	for (uint32_t d = 0; d < padded; d++)
-		point_[d] = segment_mean_[d] + stretch * (mean_[d] - segment_mean_[d]);
-	const float offset = coder_->metric() == Metric::kInnerProduct ? -ordered_dot(point_, centre_, padded)
-																   : ordered_dot(point_, point_, padded);
-	return {next_block_, blocks, ordered_dot(mean_, mean_, padded), offset, stretch, kUsualError};
+		point_[d] = mean_[d] - segment_mean_[d];
+	const float square = ordered_dot(point_, point_, padded), along_mean = ordered_dot(point_, segment_mean_, padded),
+				along_centre = ordered_dot(point_, centre_, padded);
+	std::ranges::sort(squares_);
+	const auto stretch_at = [&](float share) {
+		return std::sqrt(squares_[static_cast<uint32_t>(share * static_cast<float>(squares_.size() - 1))] / square);
+	};
+	float least = stretch_at(kTail), greatest = stretch_at(1 - kTail);
+	if (coder_->metric() == Metric::kCosine) {
+		const float outward = along_mean + along_centre;
+		const float room = 1 - ordered_sum(padded, [&](size_t d) {
+							   return (centre_[d] + segment_mean_[d]) * (centre_[d] + segment_mean_[d]);
+						   });
+		least = greatest = (std::sqrt(outward * outward + square * std::max(room, 0.0F)) - outward) / square;
+	}
+	const bool is_product = coder_->metric() == Metric::kInnerProduct;
+	return {.first_block = next_block_,
+			.blocks = blocks,
+			.mean_square = ordered_dot(mean_, mean_, padded),
+			.slope = is_product ? -along_centre : 2 * along_mean,
+			.curvature = is_product ? 0 : square,
+			.least_stretch = bounded(least, kMostStretch),
+			.greatest_stretch = bounded(greatest, kMostStretch),
+			.error = kUsualError,
+			.has_outliers = 0};
 }
 
 void ListWriter::write_head(const ListHead &head)

@@ -29,6 +29,9 @@ struct CodeArray {
 CodeFactors encode_entry(const Coder &coder, const uint8_t *fine_code, const float *mean, float *scratch,
 						 uint64_t *bits);
 
+/* clusters.h explains the outliers. */
+enum class ListKind : uint8_t { kByDirection, kFarRows, kNearRows };
+
 class ListWriter {
 public:
 	/* Writes the first head, with the mean of a sample of the segment's rows. */
@@ -38,13 +41,13 @@ public:
 	uint32_t lists() const { return lists_; }
 
 	/* Takes at least one EntryRecord, each with its code. */
-	void add_list(const uint8_t *records, size_t count);
+	void add_list(const uint8_t *records, size_t count, ListKind kind);
 	void finish(SegmentHeader &header);
 
 private:
-	/* Leaves the coded mean in `mean` and in head_. Returns the rows' mean squared distance from the segment's mean. */
-	float find_mean(CodeArray codes, float *mean);
-	ListHead head_for(float spread, uint32_t blocks);
+	/* Leaves the coded mean in `mean` and in head_. Leaves the rows' squared distances from the segment's mean in squares_. */
+	void find_mean(CodeArray codes, float *mean);
+	ListHead head_for(uint32_t blocks);
 	void write_head(const ListHead &head);
 	/* Returns whether a row lies close to the mean. */
 	bool write_block(const uint8_t *records, size_t count);
@@ -55,8 +58,8 @@ private:
 	uint32_t lists_ = 0, next_block_ = 0;
 	float *segment_mean_, *mean_, *point_;
 	float *centre_; /* rotated */
-	ArenaVector<float> lengths_;
-	uint8_t *head_;
+	ArenaVector<float> lengths_, squares_;
+	uint8_t *head_, *segment_head_; /* coded means */
 	uint64_t *bits_, *block_;
 };
 

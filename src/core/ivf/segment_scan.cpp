@@ -19,12 +19,23 @@ constexpr float kErrorOfFourBits = 0.1F;
 
 constexpr auto ranks_later = [](const auto &a, const auto &b) { return a.key > b.key; };
 
+/* The least key of a list, with that sign, and its stretch. */
+std::pair<float, float> best_place(const ListHead &head, float product, float sign)
+{
+	const float slope = sign * (head.slope - product), curvature = sign * head.curvature;
+	const float least = head.least_stretch, greatest = head.greatest_stretch;
+	const float end = slope + curvature * (least + greatest) < 0 ? greatest : least;
+	const float stretch = curvature > 0 ? std::min(std::max(-slope / (2 * curvature), least), greatest) : end;
+	return {bounded(stretch * (slope + stretch * curvature)), stretch};
+}
+
 } /* namespace */
 
 bool SegmentScan::open(const Query *query)
 {
 	query_ = query;
 	waiting_.init(arena_, 0);
+	outliers_.init(arena_, 0);
 	ahead_.init(arena_, 0);
 	if (!segment_.read_header(query != nullptr ? query->coder() : nullptr))
 		return false;
@@ -62,12 +73,15 @@ bool SegmentScan::rank_lists()
 			segment_product = products[0];
 		for (uint32_t i = first == 0 ? 1 : 0; i < count; i++) {
 			const auto head = read_as<ListHead>(bytes + i * sizes.head + sizes.code);
-			const float key = bounded(head.offset - head.stretch * weight * (products[i] - segment_product));
-			const float doubt = bounded(unit_doubt * head.stretch * std::sqrt(head.mean_square));
-			waiting_.push_back({key, doubt, products[i], head.mean_square, head.error, head.first_block, head.blocks});
+			const auto [key, stretch] = best_place(head, weight * (products[i] - segment_product), query_->sign());
+			const float doubt = bounded(unit_doubt * stretch * std::sqrt(head.mean_square));
+			(head.has_outliers != 0 ? outliers_ : waiting_)
+				.push_back({key, doubt, products[i], head.mean_square, head.error, head.first_block, head.blocks});
 		}
 	}
 	reader.close();
+	if (waiting_.empty())
+		std::swap(waiting_, outliers_);
 	std::ranges::make_heap(waiting_, ranks_later);
 	if (!waiting_.empty())
 		first_ = waiting_[0];
@@ -85,7 +99,12 @@ bool SegmentScan::scan(uint32_t count, ScanBounds bounds, RowTest &test, ArenaVe
 		std::ranges::pop_heap(waiting_, ranks_later);
 		waiting_.pop_back();
 	}
-	const std::span<const RankedList> lists(waiting_.end(), count);
+	std::span<const RankedList> lists(waiting_.end(), count);
+	if (scanned_ == 0 && !outliers_.empty()) {
+		for (const RankedList &list : lists)
+			outliers_.push_back(list);
+		lists = outliers_;
+	}
 	if (postings::PageReader &reader = segment_.source.reader(); reader.waits_for_disk()) {
 		ahead_.clear();
 		for (const RankedList &list : lists)
@@ -117,7 +136,7 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 	const float length = query_->fine().norm, rounding = kRoundingPerStep * coarse.step;
 	const float square = std::max(length * length + list.mean_square - 2 * list.product, 0.0F);
 	const float error = -list.error * std::sqrt(square + rounding * rounding * static_cast<float>(coarse.padded));
-	const float base = query_->fine().base - query_->coder()->product_weight() * list.product;
+	const float base = query_->sign() * (query_->fine().base - query_->coder()->product_weight() * list.product);
 	const float least_error = least_error_of(list, square);
 	const size_t at_once = std::max<size_t>(2 * kBytesAtOnce / sizes.block, 1);
 	const uint8_t *block = nullptr;
@@ -132,6 +151,9 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 		const auto &entries = *reinterpret_cast<const BlockEntries *>(block + sizes.block_codes);
 		float estimates[kBlockSlots];
 		scan_code_block(coarse, reinterpret_cast<const uint64_t *>(block), entries.add, entries.scale, estimates);
+		if (query_->sign() < 0)
+			for (float &estimate : estimates)
+				estimate = estimate < HUGE_VALF ? -estimate : estimate; /* a free slot stays last */
 		float errors[kBlockSlots];
 		uint32_t nearer = 0;
 		for (uint32_t slot = 0; slot < kBlockSlots; slot++) {

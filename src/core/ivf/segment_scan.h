@@ -38,6 +38,7 @@ public:
 	bool open(const Query *query);
 	const OpenSegment &segment() const { return segment_; }
 
+	/* These two count only the ranked lists. */
 	uint32_t lists_scanned() const { return scanned_; }
 	uint32_t lists_left() const { return waiting_.size(); }
 	/* Whether the next list could as well have been the first, given the errors of their coded means. */
@@ -46,7 +47,8 @@ public:
 	bool is_among_near_rows() const { return scanned_ < 2 * last_near_list_; }
 	uint64_t codes_scanned() const { return blocks_scanned_ * kBlockSlots; }
 
-	/* Scans the next `count` lists, and appends their near entries that may pass. It gives a document only once. */
+	/* Scans the next `count` lists, and appends their near entries that may pass. It gives a document only once. The first
+	 * call also scans the lists of outliers. */
 	bool scan(uint32_t count, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near);
 
 	bool estimate(uint32_t document, Estimate &estimate);
@@ -71,7 +73,8 @@ private:
 	uint8_t place_;
 	const Query *query_ = nullptr;
 	StreamReader *lists_ = nullptr, *codes_ = nullptr;
-	ArenaVector<RankedList> waiting_; /* a heap */
+	ArenaVector<RankedList> waiting_;  /* a heap */
+	ArenaVector<RankedList> outliers_; /* until the first call of scan() */
 	RankedList first_ = {};
 	uint32_t scanned_ = 0, last_near_list_ = 0;
 	uint64_t blocks_scanned_ = 0;

@@ -16,17 +16,26 @@ static_assert(kMaxSegments <= ivf::kMostSearchedSegments);
 
 namespace {
 
-template <class Element> PGFunction dense_operator(Metric metric)
+/* If a filter rejects the query's own topic, the nearest rows that pass are spread over more lists than a scan expects. */
+constexpr double kEffortUnderFilter = 1.5;
+
+template <class Element> Datum negative_l2_distance(PG_FUNCTION_ARGS)
+{
+	return Float8GetDatum(-DatumGetFloat8(types::dense_l2_distance<Element>(fcinfo)));
+}
+
+template <class Element> PGFunction dense_operator(Metric metric, bool is_negated)
 {
 	if (metric == Metric::kL2)
-		return types::dense_l2_distance<Element>;
+		return is_negated ? negative_l2_distance<Element> : types::dense_l2_distance<Element>;
 	return metric == Metric::kCosine ? types::dense_cosine_distance<Element>
 									 : types::dense_negative_inner_product<Element>;
 }
 
-PGFunction dense_operator(ValueKind kind, Metric metric)
+PGFunction dense_operator(ValueKind kind, Metric metric, bool is_negated)
 {
-	return kind == ValueKind::kHalfDense ? dense_operator<uint16_t>(metric) : dense_operator<float>(metric);
+	return kind == ValueKind::kHalfDense ? dense_operator<uint16_t>(metric, is_negated)
+										 : dense_operator<float>(metric, is_negated);
 }
 
 } /* namespace */
@@ -42,7 +51,8 @@ public:
 		reader_.expect_reads();
 		/* With other dimensions, the first row that is measured raises the error. */
 		if (!owner.values_.empty() && std::cmp_equal(meta.dimensions, owner.values_.size()))
-			query_ = candidates::create<ivf::Query>(work, owner.metric_, owner.values_, read_coder(owner.index_, meta));
+			query_ = candidates::create<ivf::Query>(work, owner.metric_, owner.values_, read_coder(owner.index_, meta),
+													owner.options_.seeks_farthest);
 		const ivf::SearchOptions options = {
 			.query = query_,
 			.gives_all = owner.measures_all_,
@@ -181,9 +191,11 @@ private:
 DenseSearch::DenseSearch(Relation index, OpclassTraits traits, NullableDatum query, const ShortlistOptions &options,
 						 candidates::Table &table, candidates::SearchStats &stats)
 	: ShortlistSearch(index, options, table, stats), metric_(dense_metric(traits.similarity)), query_(query),
-	  effort_(search_effort(index)), care_(options.many_fail ? ivf::Care::kRows : ivf::Care::kNone)
+	  effort_(search_effort(index) * (options.is_filtered ? kEffortUnderFilter : 1)),
+	  care_(options.many_fail ? ivf::Care::kRows : ivf::Care::kNone)
 {
-	distance_.fn_addr = dense_operator(traits.kind, options.by_cosine ? Metric::kCosine : metric_);
+	distance_.fn_addr =
+		dense_operator(traits.kind, options.by_cosine ? Metric::kCosine : metric_, options.seeks_farthest);
 	distance_.fn_mcxt = CurrentMemoryContext;
 	if (query.isnull)
 		return;

@@ -83,7 +83,7 @@ void ExampleSearch::choose_probes(const types::VecQuery *query)
 }
 
 /* A sum of squared distances with a positive total weight ranks as the distance to the weighted mean does. With a
- * total of 0 it ranks by a direction, as a far point in that direction does. With a negative one, no probe helps. */
+ * total of 0 it ranks by a direction, as a far point in that direction does. With a negative one, it ranks the other way round. */
 void ExampleSearch::add_weighted_sum(std::span<const float *const> examples, std::span<const double> weights)
 {
 	constexpr double kLeastTotal = 0.01;
@@ -97,20 +97,19 @@ void ExampleSearch::add_weighted_sum(std::span<const float *const> examples, std
 		total += weights[i];
 		scale = std::max(scale, std::fabs(weights[i]));
 	}
-	if (metric == Metric::kL2 && total < -kLeastTotal * scale)
-		return;
-	if (metric == Metric::kL2 && total < kLeastTotal * scale)
+	if (metric == Metric::kL2 && std::fabs(total) < kLeastTotal * scale) {
 		for (size_t j = 0; j < sum.size(); j++)
 			sum[j] += (kLeastTotal * scale - total) * examples[0][j];
-	const double divisor =
-		metric == Metric::kL2 ? std::max(total, kLeastTotal * scale) : length_of(sum.data(), sum.size());
+		total = kLeastTotal * scale;
+	}
+	const double divisor = metric == Metric::kL2 ? total : length_of(sum.data(), sum.size());
 	for (double &value : sum)
-		value = divisor > 0 ? value / divisor : 0;
-	add_probe(sum);
+		value = divisor != 0 ? value / divisor : 0;
+	add_probe(sum, divisor < 0);
 	pfree(sum.data());
 }
 
-void ExampleSearch::add_probe(std::span<const double> values)
+void ExampleSearch::add_probe(std::span<const double> values, bool repels)
 {
 	constexpr double kLargestHalf = 65504;
 	const bool is_half = traits_.kind == ValueKind::kHalfDense;
@@ -119,16 +118,16 @@ void ExampleSearch::add_probe(std::span<const double> values)
 	std::ranges::transform(values, floats.begin(), [&](double value) {
 		return std::isnan(value) ? 0 : static_cast<float>(std::clamp(value, -most, most));
 	});
-	probes_.push_back(is_half ? datum_of<uint16_t>(floats) : datum_of<float>(floats));
+	probes_.push_back({{is_half ? datum_of<uint16_t>(floats) : datum_of<float>(floats), false}, repels});
 	pfree(floats.data());
 }
 
 candidates::Stop ExampleSearch::find_nearest(uint64 k)
 {
 	measured_.clear();
-	Outcome outcome = probes_.empty() ? follow({0, true}, k) : Outcome::kLimit;
-	for (const Datum probe : probes_) {
-		outcome = follow({probe, false}, k);
+	Outcome outcome = probes_.empty() ? follow({{0, true}, false}, k) : Outcome::kLimit;
+	for (const Probe &probe : probes_) {
+		outcome = follow(probe, k);
 		if (outcome != Outcome::kLimit && !(outcome == Outcome::kEnough && needs_each_probe_))
 			break;
 	}
@@ -138,16 +137,17 @@ candidates::Stop ExampleSearch::find_nearest(uint64 k)
 	return outcome == Outcome::kOverBudget ? candidates::Stop::kOverBudget : candidates::Stop::kComplete;
 }
 
-ExampleSearch::Outcome ExampleSearch::follow(NullableDatum probe, uint64 k)
+ExampleSearch::Outcome ExampleSearch::follow(Probe probe, uint64 k)
 {
 	constexpr double kRowsPerEffort = 2;
-	const bool scores_all = probe.isnull && !query_.isnull;
+	const bool scores_all = probe.vector.isnull && !query_.isnull;
 	const double limit = scores_all ? HUGE_VAL : std::max(kRowsPerEffort * search_effort(index_), 1.0) * k;
 	MemoryContextReset(work_context_);
 	MemoryContext caller = MemoryContextSwitchTo(work_context_);
 	ShortlistOptions options = options_;
 	options.wanted = k + taken_.size();
-	DenseSearch *search = candidates::create<DenseSearch>(index_, traits_, probe, options, *table_, *stats_);
+	options.seeks_farthest = probe.repels;
+	DenseSearch *search = candidates::create<DenseSearch>(index_, traits_, probe.vector, options, *table_, *stats_);
 	ArenaVector<candidates::Candidate> batch;
 	batch.init(search->arena, 0);
 	candidates::Stop stop = candidates::Stop::kNone;

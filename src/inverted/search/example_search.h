@@ -20,18 +20,23 @@ public:
 private:
 	enum class Outcome : uint8 { kEnough, kLimit, kAllRows, kOverBudget };
 
+	struct Probe {
+		NullableDatum vector;
+		bool repels; /* then the farthest rows come first */
+	};
+
 	void choose_probes(const types::VecQuery *query);
 	void add_weighted_sum(std::span<const float *const> examples, std::span<const double> weights);
-	void add_probe(std::span<const double> values);
+	void add_probe(std::span<const double> values, bool repels);
 
 	candidates::Stop find_nearest(uint64 k) override;
-	Outcome follow(NullableDatum probe, uint64 k);
+	Outcome follow(Probe probe, uint64 k);
 
 	OpclassTraits traits_;
 	FmgrInfo operator_;
 	NullableDatum query_;
 	int dimensions_ = 0;
-	ArenaVector<Datum> probes_; /* without any, all rows are scored */
+	ArenaVector<Probe> probes_; /* without any, all rows are scored */
 	double good_distance_ = HUGE_VAL;
 	bool needs_each_probe_ = false;
 };

@@ -17,11 +17,13 @@ constexpr uint32 kUsualShortlistRows = 10;
 struct ShortlistOptions {
 	uint64 wanted; /* rows of the first batch, at least 1 */
 	candidates::NullOrder order = {};
+	bool is_filtered = false;
 	bool few_pass = false;                      /* may_pass() leaves no more rows than inverted.candidates asks for */
 	bool many_fail = false;                     /* test() may reject many rows that may_pass() leaves */
 	const candidates::Budget *budget = nullptr; /* only searches of dense vectors ask it */
 	Oid by_examples = InvalidOid;               /* the operator's function, if the query is a vecquery */
 	bool by_cosine = false;                     /* distances are those of <=>, because serves_cosine() holds */
+	bool seeks_farthest = false;                /* distances are those of <->, negated */
 };
 
 class ShortlistSearch : public candidates::CandidateSource {

@@ -99,6 +99,7 @@ void ShortlistMethod::open_source(Strategy strategy)
 	const inverted::ShortlistOptions options = {
 		.wanted = static_cast<uint64>(std::ceil(rows_wanted())),
 		.order = {(query.spec.unindexed & candidates::kNullRows) != 0, query.spec.nan_first || seeks_nan_},
+		.is_filtered = filter != nullptr,
 		.few_pass = steering != nullptr && few_pass(),
 		.many_fail = filter != nullptr && (steering == nullptr || plan.rest != nullptr || steering->lossy_pages > 0),
 		.budget = filter_strategy == kChooseStrategy && !seeks_nan_ ? this : nullptr,

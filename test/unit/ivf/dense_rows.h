@@ -39,6 +39,8 @@ public:
 	postings::MemoryPages store;
 	std::function<bool(uint32_t)> filter = [](uint32_t) { return true; };
 	SearchCounters counters = {};
+	bool has_bitmap = false;     /* the quick test applies the filter too */
+	bool seeks_farthest = false; /* by kL2; distances are then negated */
 
 	/* The centre comes from the first of these rows. */
 	DenseRows(Metric metric, const std::vector<Values> &first)
@@ -86,7 +88,8 @@ public:
 		if (row >= values.size() || values[row].empty())
 			return HUGE_VAL;
 		if (metric_ == Metric::kL2)
-			return std::sqrt(kernels().l2_squared_f32(query.data(), values[row].data(), dimensions_));
+			return (seeks_farthest ? -1 : 1) *
+				   std::sqrt(kernels().l2_squared_f32(query.data(), values[row].data(), dimensions_));
 		const CosineTerms terms = kernels().cosine_f32(query.data(), values[row].data(), dimensions_);
 		return metric_ == Metric::kCosine ? 1 - terms.dot / std::sqrt(double{terms.norm_a} * terms.norm_b) : -terms.dot;
 	}
@@ -96,7 +99,7 @@ public:
 	{
 		for (;; options.care = Care::kCodes) {
 			store.reset_arena();
-			const Query query(store.arena(), metric_, vector, &coder_);
+			const Query query(store.arena(), metric_, vector, &coder_, seeks_farthest);
 			options.query = &query;
 			Search *search = Search::create(store.arena(), options, *this, counters);
 			for (const postings::Segment &segment : segments)
@@ -135,10 +138,10 @@ private:
 		builder.add_code(row, coder_, code.data());
 	}
 
-	bool may_pass(postings::Row /*row*/) override
+	bool may_pass(postings::Row row) override
 	{
 		store.check_idle();
-		return true;
+		return !has_bitmap || filter(row.block);
 	}
 	bool passes(postings::Row row, const RowPlace & /*place*/) override
 	{

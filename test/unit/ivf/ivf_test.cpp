@@ -1,4 +1,6 @@
 /* ivf_test.cpp: segments of dense vectors are well formed, and their searches reach the recall that was asked for. */
+#include <bit>
+
 #include <gtest/gtest.h>
 
 #include "dense_rows.h"
@@ -48,6 +50,36 @@ TEST(Ivf, ReachesItsRecallByEachMetric)
 	}
 }
 
+/* The lengths are log-normal, and span a factor of a thousand. */
+TEST(Ivf, ReachesItsRecallOnRowsOfVeryUnequalLengths)
+{
+	std::vector<Values> rows = draw_vectors(12000, 64, 100, 0.7F);
+	std::mt19937_64 random(rows.size());
+	for (Values &row : rows) {
+		const auto steps = static_cast<float>(std::popcount(random()) - 32);
+		kernels().scale_f32(row.data(), std::exp(steps / 4), row.data(), row.size());
+	}
+	const std::vector<Values> queries = take_queries(rows);
+	for (const Metric metric : {Metric::kL2, Metric::kInnerProduct}) {
+		DenseRows index(metric, rows);
+		ASSERT_TRUE(index.add_segment(rows).is_ok());
+		EXPECT_STREQ(index.verify().message(), "");
+		EXPECT_GE(recall_of(index, queries), 0.98);
+		EXPECT_LT(index.counters.coarse_codes, kIvfQueries * rows.size() / 2);
+	}
+}
+
+TEST(Ivf, FindsTheFarthestRows)
+{
+	std::vector<Values> rows = draw_vectors(6000, 100, 50, 1);
+	const std::vector<Values> queries = take_queries(rows);
+	DenseRows index(Metric::kL2, rows);
+	index.seeks_farthest = true;
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	EXPECT_GE(recall_of(index, queries), 0.95);
+	EXPECT_LT(index.counters.fine_codes, kIvfQueries * rows.size() / 10);
+}
+
 TEST(Ivf, TellsNearCopiesApart)
 {
 	std::vector<Values> rows = draw_vectors(6000, 256, 20, 0.05F);
@@ -82,6 +114,8 @@ TEST(Ivf, SearchesSeveralSegmentsAndTheirMerge)
 	index.filter = [](uint32_t row) { return row % 20 == 0; };
 	EXPECT_GE(recall_of(index, queries), 0.95) << "it notices that its leaders fail";
 	EXPECT_GE(recall_of(index, queries, {.wanted = 10, .care = Care::kRows}), 0.95);
+	index.has_bitmap = true;
+	EXPECT_GE(recall_of(index, queries), 0.95);
 	ASSERT_TRUE(index.add_segment({}, {}, true).is_ok());
 	EXPECT_STREQ(index.verify().message(), "");
 	EXPECT_EQ(index.segments[0].documents, 4961U);
