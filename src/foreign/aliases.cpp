@@ -34,7 +34,7 @@ const ServerAliases &aliases_of(const Endpoint &endpoint)
 
 } /* namespace */
 
-const char *collection_behind(const RemoteTable &table)
+const char *resolved_name(const RemoteTable &table)
 {
 	const ServerAliases &known = aliases_of(table.endpoint);
 	for (int i = 0; i < list_length(known.aliases); i++)
@@ -46,7 +46,7 @@ const char *collection_behind(const RemoteTable &table)
 bool is_same_collection(const RemoteTable &a, const RemoteTable &b)
 {
 	return a.endpoint.server == b.endpoint.server &&
-		   (strcmp(a.collection, b.collection) == 0 || strcmp(collection_behind(a), collection_behind(b)) == 0);
+		   (strcmp(a.collection, b.collection) == 0 || strcmp(resolved_name(a), collection_behind(b)) == 0);
 }
 
 void forget_aliases()

@@ -9,7 +9,7 @@ namespace vecext::foreign {
 
 /* Asks a server once in a transaction, and raises its failure. The result lasts as long as `table`, or else until the
  * transaction ends. */
-const char *collection_behind(const RemoteTable &table);
+const char *resolved_name(const RemoteTable &table);
 
 /* Whether both have one server, and names of one collection. Equal names need no request. */
 bool is_same_collection(const RemoteTable &a, const RemoteTable &b);

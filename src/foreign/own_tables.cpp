@@ -70,7 +70,7 @@ OwnView own_view_of(const RemoteTable &table)
 		return view;
 	view.oid = view_named(table.collection);
 	if (!OidIsValid(view.oid) && OidIsValid(get_namespace_oid(kViewSchema, true)))
-		view.oid = view_named(collection_behind(table));
+		view.oid = view_named(resolved_name(table));
 	if (Relation relation = OidIsValid(view.oid) ? try_relation_open(view.oid, AccessShareLock) : nullptr) {
 		collect_tables(reinterpret_cast<Node *>(get_view_query(relation)), &view);
 		relation_close(relation, AccessShareLock);
