@@ -33,12 +33,21 @@
 #include <span>
 #include <string_view>
 
+#include "vecext/sip_hash.h"
+
 namespace vecext::rows {
 
 inline constexpr uint64_t kFirstVersion = 1, kNewestVersion = 2;
 
 /* What a server of any release says when it refuses version 2. */
 inline constexpr std::string_view kUnknownVersion = "version 2 is not known";
+
+/* A description has this number for the collection behind a name, even if the key may not see that collection's name.
+ * A request with another one in its URL parameter `identity` gets 40001. */
+inline uint64_t identity_of(std::string_view collection)
+{
+	return sip_hash(reinterpret_cast<const unsigned char *>(collection.data()), collection.size()) >> 1;
+}
 
 /* An answer to kFirst or kGroups that would be too large, or could be wrong, has a cursor and no rows. */
 enum class Read : uint8_t {

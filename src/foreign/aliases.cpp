@@ -1,7 +1,16 @@
 /*
  * aliases.cpp: see aliases.h.
  */
+#include "vecext/bounded_name.h"
+
+#include "foreign/values.h"
+
 #include "foreign/aliases.h"
+
+extern "C" {
+#include "catalog/namespace.h"
+#include "utils/lsyscache.h"
+}
 
 #include "foreign/client.h"
 #include "foreign/transaction.h"
@@ -10,48 +19,90 @@ namespace vecext::foreign {
 
 namespace {
 
-struct ServerAliases {
+struct ResolvedName {
 	Oid server;
-	List *aliases, *collections; /* of char *, in the same order */
-	ServerAliases *next;
+	const char *name;
+	const char *collection; /* null if the key may not see its name */
+	uint64 identity;
+	ResolvedName *next;
 };
 
-ServerAliases *known_aliases; /* in TopTransactionContext */
+ResolvedName *resolved_names; /* in TopTransactionContext */
 
-const ServerAliases &aliases_of(const Endpoint &endpoint)
+const ResolvedName *find_resolved(const RemoteTable &table)
 {
-	for (const ServerAliases *known = known_aliases; known; known = known->next)
-		if (known->server == endpoint.server)
-			return *known;
+	const ResolvedName *known = resolved_names;
+	while (known && (known->server != table.endpoint.server || strcmp(known->name, table.collection) != 0))
+		known = known->next;
+	return known;
+}
+
+/* Only a collection has one, and no alias. */
+Oid view_named(const RemoteTable &table, const char *name)
+{
+	if (!name || strcmp(table.endpoint.name, kOwnServer) != 0)
+		return InvalidOid;
+	const Oid oid = get_relname_relid(bounded_sql_name(name).data(), get_namespace_oid(kViewSchema, true));
+	return get_rel_relkind(oid) == RELKIND_VIEW ? oid : InvalidOid;
+}
+
+const char *text_in(const JsonbValue *object, const char *name)
+{
+	const JsonbValue *text = member_of(object, name);
+	return text && text->type == jbvString ? pnstrdup(text->val.string.val, text->val.string.len) : nullptr;
+}
+
+/* An unknown or forbidden name stands for itself, because its reads and writes will fail too. */
+ResolvedName resolve(const RemoteTable &table)
+{
+	if (const ResolvedName *known = find_resolved(table))
+		return *known;
+	ResolvedName found = {table.endpoint.server, table.collection, table.collection,
+						  rows::identity_of(table.collection), resolved_names};
+	if (OidIsValid(view_named(table, table.collection)))
+		return found;
+	const Reply reply = try_request(table.endpoint, {"GET", psprintf("%s&points=false", rows_path(table))});
+	if (reply.sqlstate == ERRCODE_UNDEFINED_OBJECT || reply.sqlstate == ERRCODE_INSUFFICIENT_PRIVILEGE)
+		return found;
+	if (reply.sqlstate != 0)
+		raise_failure(reply);
+	const JsonbValue *description = result_of(reply.body);
+	if (const char *identity = text_in(description, "identity")) {
+		found.identity = strtou64(identity, nullptr, 10);
+		found.collection = text_in(description, "collection");
+	}
 	follow_transaction();
-	const JsonbValue *pairs = member_of(result_of(send_request(endpoint, {"GET", "/aliases"})), "aliases");
-	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
-	auto *added = static_cast<ServerAliases *>(palloc(sizeof(ServerAliases)));
-	*added = {endpoint.server, texts_in(pairs, "alias_name"), texts_in(pairs, "collection_name"), known_aliases};
-	MemoryContextSwitchTo(before);
-	return *(known_aliases = added);
+	found.name = MemoryContextStrdup(TopTransactionContext, found.name);
+	found.collection = found.collection ? MemoryContextStrdup(TopTransactionContext, found.collection) : nullptr;
+	auto *kept = static_cast<ResolvedName *>(MemoryContextAlloc(TopTransactionContext, sizeof(ResolvedName)));
+	return *(resolved_names = kept) = found;
 }
 
 } /* namespace */
 
-const char *resolved_name(const RemoteTable &table)
-{
-	const ServerAliases &known = aliases_of(table.endpoint);
-	for (int i = 0; i < list_length(known.aliases); i++)
-		if (strcmp(static_cast<const char *>(list_nth(known.aliases, i)), table.collection) == 0)
-			return static_cast<const char *>(list_nth(known.collections, i));
-	return table.collection;
-}
-
 bool is_same_collection(const RemoteTable &a, const RemoteTable &b)
 {
 	return a.endpoint.server == b.endpoint.server &&
-		   (strcmp(a.collection, b.collection) == 0 || strcmp(resolved_name(a), collection_behind(b)) == 0);
+		   (strcmp(a.collection, b.collection) == 0 || resolve(a).identity == resolve(b).identity);
+}
+
+Oid view_of_collection(const RemoteTable &table)
+{
+	const bool has_views =
+		strcmp(table.endpoint.name, kOwnServer) == 0 && OidIsValid(get_namespace_oid(kViewSchema, true));
+	return has_views ? view_named(table, resolve(table).collection) : InvalidOid;
+}
+
+char *rows_path(const RemoteTable &table)
+{
+	const ResolvedName *known = find_resolved(table);
+	return psprintf("/collections/%s/rows?timeout=%d%s", percent_encoded(table.collection, "-_"),
+					table.endpoint.timeout, known ? psprintf("&identity=" UINT64_FORMAT, known->identity) : "");
 }
 
 void forget_aliases()
 {
-	known_aliases = nullptr;
+	resolved_names = nullptr;
 }
 
 } /* namespace vecext::foreign */

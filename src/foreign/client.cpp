@@ -193,11 +193,6 @@ std::string_view send_request(const Endpoint &endpoint, const Request &request)
 	return reply.body;
 }
 
-char *rows_path(const RemoteTable &table)
-{
-	return psprintf("/collections/%s/rows?timeout=%d", percent_encoded(table.collection, "-_"), table.endpoint.timeout);
-}
-
 char *percent_encoded(const char *text, const char *kept)
 {
 	StringInfo out = makeStringInfo();
@@ -228,21 +223,6 @@ JsonbValue *member_of(const JsonbValue *object, const char *name)
 	if (!object || object->type != jbvBinary || !JsonContainerIsObject(object->val.binary.data))
 		return nullptr;
 	return getKeyJsonValueFromContainer(object->val.binary.data, name, static_cast<int>(strlen(name)), nullptr);
-}
-
-List *texts_in(const JsonbValue *array, const char *member)
-{
-	List *texts = NIL;
-	bool is_valid = array && array->type == jbvBinary && JsonContainerIsArray(array->val.binary.data);
-	for (uint32 i = 0; is_valid && i < JsonContainerSize(array->val.binary.data); i++) {
-		const JsonbValue *text = member_of(getIthJsonbValueFromContainer(array->val.binary.data, i), member);
-		is_valid = text && text->type == jbvString;
-		if (is_valid)
-			texts = lappend(texts, pnstrdup(text->val.string.val, text->val.string.len));
-	}
-	if (!is_valid)
-		ereport(ERROR, (errcode(ERRCODE_SYSTEM_ERROR), errmsg("the foreign server does not answer as vecextd does")));
-	return texts;
 }
 
 } /* namespace vecext::foreign */

@@ -38,9 +38,6 @@ Reply try_request(const Endpoint &endpoint, const Request &request);
 /* Returns the body of a success. */
 std::string_view send_request(const Endpoint &endpoint, const Request &request);
 
-/* The route of the collection's rows. Its query string has begun. */
-char *rows_path(const RemoteTable &table);
-
 /* Turns the text into UTF-8, and writes all but letters, digits and `kept` as %XX. */
 char *percent_encoded(const char *text, const char *kept);
 
@@ -49,8 +46,5 @@ JsonbValue *result_of(std::string_view body);
 
 /* Null unless `object`, which may be null, has that member. */
 JsonbValue *member_of(const JsonbValue *object, const char *name);
-
-/* That member of each object in an array, as C strings. Raises an error if one is no string. */
-List *texts_in(const JsonbValue *array, const char *member);
 
 } /* namespace vecext::foreign */

@@ -11,6 +11,7 @@ extern "C" {
 #include "storage/predicate.h"
 }
 
+#include "foreign/aliases.h"
 #include "foreign/client.h"
 #include "foreign/own_tables.h"
 #include "foreign/remote_read.h"

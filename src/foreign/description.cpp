@@ -11,6 +11,7 @@ extern "C" {
 #include "utils/timestamp.h"
 }
 
+#include "foreign/aliases.h"
 #include "foreign/client.h"
 
 namespace vecext::foreign {

@@ -11,12 +11,29 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
+#include "foreign/aliases.h"
 #include "foreign/client.h"
 #include "foreign/paths.h"
 
 namespace vecext::foreign {
 
 namespace {
+
+/* That member of each object in an array. */
+List *texts_in(const JsonbValue *array, const char *member)
+{
+	List *texts = NIL;
+	bool is_valid = array && array->type == jbvBinary && JsonContainerIsArray(array->val.binary.data);
+	for (uint32 i = 0; is_valid && i < JsonContainerSize(array->val.binary.data); i++) {
+		const JsonbValue *text = member_of(getIthJsonbValueFromContainer(array->val.binary.data, i), member);
+		is_valid = text && text->type == jbvString;
+		if (is_valid)
+			texts = lappend(texts, pnstrdup(text->val.string.val, text->val.string.len));
+	}
+	if (!is_valid)
+		ereport(ERROR, (errcode(ERRCODE_SYSTEM_ERROR), errmsg("the foreign server does not answer as vecextd does")));
+	return texts;
+}
 
 /* The extension may be named vecext or vector. */
 const char *schema_of_types()
@@ -44,10 +61,9 @@ const char *local_type(const char *remote, const char *schema)
 }
 
 /* `id_type` is null for point_id. */
-char *table_statement(const RemoteTable &table, const char *schema, const char *id_type)
+char *table_statement(const RemoteTable &table, std::string_view description, const char *schema, const char *id_type)
 {
-	const JsonbValue *columns =
-		member_of(result_of(send_request(table.endpoint, {"GET", rows_path(table)})), "columns");
+	const JsonbValue *columns = member_of(result_of(description), "columns");
 	StringInfo list = makeStringInfo();
 	ListCell *name, *type;
 	forboth(name, texts_in(columns, "name"), type, texts_in(columns, "type")) appendStringInfo(
@@ -79,7 +95,7 @@ const char *id_type_in(const List *options)
 	return type;
 }
 
-/* LIMIT TO may name an alias, and fails for a name that does not exist. */
+/* LIMIT TO may name an alias, and fails for a name that does not exist. Without it, attached tables are left out. */
 List *import_schema(ImportForeignSchemaStmt *statement, Oid server)
 {
 	if (strcmp(statement->remote_schema, "qdrant") != 0)
@@ -94,9 +110,20 @@ List *import_schema(ImportForeignSchemaStmt *statement, Oid server)
 		names = lappend(names, lfirst_node(RangeVar, cell)->relname);
 	if (statement->list_type != FDW_IMPORT_SCHEMA_LIMIT_TO)
 		names = texts_in(member_of(result_of(send_request(endpoint, {"GET", "/collections"})), "collections"), "name");
-	foreach (cell, names)
-		if (const auto *name = static_cast<const char *>(lfirst(cell)); IsImportableForeignTable(name, statement))
-			statements = lappend(statements, table_statement({endpoint, name}, schema, id_type));
+	foreach (cell, names) {
+		const RemoteTable table = {endpoint, static_cast<const char *>(lfirst(cell))};
+		if (!IsImportableForeignTable(table.collection, statement))
+			continue;
+		const Reply reply = try_request(endpoint, {"GET", psprintf("%s&points=false", rows_path(table))});
+		if (reply.sqlstate == 0)
+			statements = lappend(statements, table_statement(table, reply.body, schema, id_type));
+		else if (reply.sqlstate == ERRCODE_INVALID_PARAMETER_VALUE &&
+				 statement->list_type != FDW_IMPORT_SCHEMA_LIMIT_TO)
+			ereport(NOTICE, (errmsg("collection \"%s\" is not imported: %.*s", table.collection,
+									static_cast<int>(reply.body.size()), reply.body.data())));
+		else
+			raise_failure(reply);
+	}
 	return statements;
 }
 

@@ -1,8 +1,6 @@
 /*
  * own_tables.cpp: see own_tables.h.
  */
-#include "vecext/bounded_name.h"
-
 #include "foreign/pending_writes.h"
 
 #include "foreign/own_tables.h"
@@ -10,7 +8,6 @@
 extern "C" {
 #include "access/relation.h"
 #include "access/xact.h"
-#include "catalog/namespace.h"
 #include "rewrite/rewriteHandler.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
@@ -55,22 +52,9 @@ bool collect_tables(Node *node, void *context)
 	return node && pg::walk_expression(node, collect_tables, context);
 }
 
-Oid view_named(const char *collection)
-{
-	const Oid schema = get_namespace_oid(kViewSchema, true);
-	const Oid oid = get_relname_relid(bounded_sql_name(collection).data(), schema);
-	return get_rel_relkind(oid) == RELKIND_VIEW ? oid : InvalidOid;
-}
-
-/* An alias has no view. */
 OwnView own_view_of(const RemoteTable &table)
 {
-	OwnView view;
-	if (strcmp(table.endpoint.name, kOwnServer) != 0)
-		return view;
-	view.oid = view_named(table.collection);
-	if (!OidIsValid(view.oid) && OidIsValid(get_namespace_oid(kViewSchema, true)))
-		view.oid = view_named(resolved_name(table));
+	OwnView view = {view_of_collection(table)};
 	if (Relation relation = OidIsValid(view.oid) ? try_relation_open(view.oid, AccessShareLock) : nullptr) {
 		collect_tables(reinterpret_cast<Node *>(get_view_query(relation)), &view);
 		relation_close(relation, AccessShareLock);

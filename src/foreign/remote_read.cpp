@@ -10,6 +10,7 @@ extern "C" {
 #include "port/pg_bswap.h"
 }
 
+#include "foreign/aliases.h"
 #include "foreign/client.h"
 #include "foreign/collations.h"
 #include "hnsw/pages/options.h"

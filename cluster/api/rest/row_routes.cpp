@@ -12,6 +12,18 @@ namespace vecext::api::rest {
 
 namespace {
 
+/* A call with an identity goes to that collection, even if the alias moves meanwhile. */
+std::string checked_name(dispatch::Dispatcher &dispatcher, const Call &call)
+{
+	const std::optional<uint64_t> identity = query_integer(call, "identity", 0);
+	std::string name = identity ? dispatcher.resolve(collection_of(call)) : collection_of(call);
+	if (identity && identity != rows::identity_of(name))
+		throw model::bad_request("The alias `" + collection_of(call) +
+								 "` has moved to another collection during the transaction")
+			.with_sqlstate(model::kConcurrentChange);
+	return name;
+}
+
 Answer describe_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 {
 	const model::RowsDescription description =
@@ -23,6 +35,10 @@ Answer describe_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 		list.begin_object();
 		list.text("name", column.name).text("type", column.type).end_object();
 	});
+	const std::string collection = dispatcher.resolve(collection_of(call));
+	out.text("identity", std::to_string(rows::identity_of(collection)));
+	if (call.access.sees(collection))
+		out.text("collection", collection);
 	out.raw("version", std::to_string(description.version));
 	out.raw("points", description.points ? std::to_string(*description.points) : "null").end_object();
 	return result(out);
@@ -35,7 +51,8 @@ Answer read_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 	const model::RecallAim aim{query_fraction(call, "target_recall").value_or(0),
 							   query_flag(call, "raise_ef_search", false)};
 	const auto query = std::make_shared<const model::RowQuery>(call.request.body, aim);
-	return {Answer::kBare, dispatcher.read_rows(collection_of(call), query, params), 200, "application/octet-stream"};
+	return {Answer::kBare, dispatcher.read_rows(checked_name(dispatcher, call), query, params), 200,
+			"application/octet-stream"};
 }
 
 /* The API must be able to read what SQL has written. */
@@ -65,7 +82,7 @@ Answer write_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 			if (const rows::Field bytes = values.field(); bytes && column.name == "payload" && column.type == "jsonb")
 				row.payload = checked_payload(*bytes);
 	}
-	dispatcher.write_rows(collection_of(call), writes, update_params(call));
+	dispatcher.write_rows(checked_name(dispatcher, call), writes, update_params(call));
 	return {Answer::kResult, "true"};
 }
 

@@ -96,6 +96,13 @@ def test_odd_names_partitions_and_materialized_views_work(node, sql):
     frozen.refuses(400, "read-only", "POST", "/points/delete", {"points": [1]})
 
 
+def test_an_import_of_all_collections_leaves_out_attached_tables(sql):
+    sql("CREATE SCHEMA imported; IMPORT FOREIGN SCHEMA qdrant FROM SERVER vecextd INTO imported")
+    same(sql.one("SELECT to_regclass('imported.frozen')"), None)
+    sql.refuses("22023", "IMPORT FOREIGN SCHEMA qdrant LIMIT TO (frozen) FROM SERVER vecextd INTO imported", "frozen")
+    sql("DROP SCHEMA imported CASCADE")
+
+
 def test_an_index_on_a_cast_gives_the_distance_and_serves_searches(node, sql):
     sql("""CREATE TABLE broad (id int PRIMARY KEY, v vector(3072)); CREATE TABLE sizeless (id int PRIMARY KEY, v vector);
         INSERT INTO broad SELECT i, ARRAY[cos(i), sin(i)]::vector || array_fill(0, '{3070}')::vector FROM generate_series(1, 600) i;

@@ -9,5 +9,6 @@ from peers import Cluster
 
 @pytest.fixture(scope="session")
 def cluster():
-    with Cluster({"service.api_key": "secret", "service.read_only_api_key": "reading"}) as cluster:
+    keys = {"service.api_key": "secret", "service.read_only_api_key": "reading", "service.jwt_rbac": True}
+    with Cluster(keys) as cluster:
         yield cluster

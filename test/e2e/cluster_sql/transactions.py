@@ -4,8 +4,9 @@ import contextlib
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
-from session import DOT, Session, fill
+from session import DOT, Session, application, fill
 from tap import same
+from tokens import signed_token
 
 SEEN = """UPDATE {} SET payload = payload || jsonb_build_object('seen', coalesce(payload['seen']::int, 0) + 1)"""
 
@@ -134,8 +135,25 @@ def test_own_writes_are_seen_under_every_name_of_a_collection(a):
     for _ in range(2):  # of a pending point, and of a stored one
         same([sql(SEEN.format(name)) for name in names], [1, 1, 1])
         sql("COMMIT; BEGIN")
-    sql("ROLLBACK; DROP FOREIGN TABLE nick, pet")
+    sql("ROLLBACK")
+    for last in ("TABLE nick", "COMMIT"):
+        sql(f"BEGIN; INSERT INTO qdrant.named (id, payload) VALUES (2, '{{}}'); {SEEN.format('nick')} WHERE id = 2")
+        Session(a)("CALL qdrant_admin.set_alias('nick', 'ledger')")
+        sql.refuses("40001", last, "`nick` has moved")
+        sql("ROLLBACK")
+        sql("CALL qdrant_admin.set_alias('nick', 'named')")
+    sql("DROP FOREIGN TABLE nick, pet")
     same(sql("EXECUTE named"), [("1", 6)])
+
+
+def test_own_writes_are_seen_with_a_token_for_two_aliases(a):
+    token = signed_token("secret", access=[{"collection": name, "access": "rw"} for name in ("nick", "pet")])
+    sql = application(a, "limited", f"url '{a.url}'")
+    sql(f"CREATE USER MAPPING FOR PUBLIC SERVER search OPTIONS (api_key '{token}')")
+    sql("IMPORT FOREIGN SCHEMA qdrant LIMIT TO (nick, pet) FROM SERVER search INTO public")
+    sql("BEGIN; INSERT INTO nick (id) VALUES (3)")
+    same(sql("SELECT id FROM pet ORDER BY id"), [("1",), ("3",)])
+    sql("ROLLBACK")
 
 
 def test_own_writes_keep_shard_keys_apart(a, b):
