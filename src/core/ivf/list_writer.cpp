@@ -97,10 +97,10 @@ void ListWriter::find_mean(CodeArray codes, float *mean)
 	squares_.clear();
 	std::fill_n(mean, padded, 0.0F);
 	for (size_t i = 0; i < codes.count; i++) {
-		if (length_of(i) > longest)
-			continue;
 		coder_->widen(codes[i], point_);
 		squares_.push_back(squared_distance(point_, segment_mean_, padded));
+		if (length_of(i) > longest)
+			continue;
 		for (uint32_t d = 0; d < padded; d++)
 			mean[d] += share * point_[d];
 	}
@@ -112,23 +112,25 @@ void ListWriter::find_mean(CodeArray codes, float *mean)
  * points would decide the order for a query that is far from all rows. */
 ListHead ListWriter::head_for(uint32_t blocks)
 {
-	constexpr float kMostStretch = 16, kTail = 0.1F;
+	constexpr float kMostStretch = 16, kFiniteStretch = 1e9F;
+	constexpr uint32_t kRowsPerNearRow = 10;
 	const uint32_t padded = coder_->padded();
 	for (uint32_t d = 0; d < padded; d++)
 		point_[d] = mean_[d] - segment_mean_[d];
 	const float square = ordered_dot(point_, point_, padded), along_mean = ordered_dot(point_, segment_mean_, padded),
 				along_centre = ordered_dot(point_, centre_, padded);
 	std::ranges::sort(squares_);
-	const auto stretch_at = [&](float share) {
-		return std::sqrt(squares_[static_cast<uint32_t>(share * static_cast<float>(squares_.size() - 1))] / square);
-	};
-	float least = stretch_at(kTail), greatest = stretch_at(1 - kTail);
+	/* A mean that is hardly apart from the segment's has no direction, so its stretches are cut. */
+	const float unit = 1 / std::sqrt(std::max(square, squares_[squares_.size() / 2] / (kMostStretch * kMostStretch)));
+	float least = unit * std::sqrt(squares_[squares_.size() / kRowsPerNearRow]),
+		  greatest = unit * std::sqrt(squares_.back());
 	if (coder_->metric() == Metric::kCosine) {
 		const float outward = along_mean + along_centre;
 		const float room = 1 - ordered_sum(padded, [&](size_t d) {
 							   return (centre_[d] + segment_mean_[d]) * (centre_[d] + segment_mean_[d]);
 						   });
-		least = greatest = (std::sqrt(outward * outward + square * std::max(room, 0.0F)) - outward) / square;
+		least = greatest =
+			bounded((std::sqrt(outward * outward + square * std::max(room, 0.0F)) - outward) / square, kMostStretch);
 	}
 	const bool is_product = coder_->metric() == Metric::kInnerProduct;
 	return {.first_block = next_block_,
@@ -136,8 +138,8 @@ ListHead ListWriter::head_for(uint32_t blocks)
 			.mean_square = ordered_dot(mean_, mean_, padded),
 			.slope = is_product ? -along_centre : 2 * along_mean,
 			.curvature = is_product ? 0 : square,
-			.least_stretch = bounded(least, kMostStretch),
-			.greatest_stretch = bounded(greatest, kMostStretch),
+			.least_stretch = bounded(least, kFiniteStretch),
+			.greatest_stretch = bounded(greatest, kFiniteStretch),
 			.error = kUsualError,
 			.has_outliers = 0};
 }

@@ -145,7 +145,7 @@ private:
 	 * that were found late suggest that more will come. README.md has the measurements behind the constants. */
 	SegmentScan *choose_segment() const
 	{
-		constexpr double kPerLateLeader = 1.7, kShareAfterOneList = 0.4;
+		constexpr double kPerLateLeader = 1.7, kShareAfterOneList = 0.4, kWithoutSecondLists = 3;
 		double squares[kMostSearchedSegments + 1] = {};
 		for (const Leader &leader : leaders_)
 			squares[leader.segment] += static_cast<double>(leader.lists) * leader.lists;
@@ -160,6 +160,7 @@ private:
 			const double lists = segment.lists_scanned();
 			const double share = segment.segment().coded_documents() / coded_documents_;
 			const double missing =
+				(segment.has_second_lists() ? 1 : kWithoutSecondLists) *
 				(kPerLateLeader * squares[i] / lists + kShareAfterOneList * share * static_cast<double>(depth_)) /
 				lists;
 			all_missing += missing;

@@ -45,6 +45,11 @@ public:
 	bool is_tied(float deviations) const;
 	/* Whether a list in the later half of the scan had many entries that would lead, if they passed the test. */
 	bool is_among_near_rows() const { return scanned_ < 2 * last_near_list_; }
+	/* Whether most rows are in two lists. */
+	bool has_second_lists() const
+	{
+		return segment_.source.segment().postings > uint64_t{segment_.coded_documents()} * 3 / 2;
+	}
 	uint64_t codes_scanned() const { return blocks_scanned_ * kBlockSlots; }
 
 	/* Scans the next `count` lists, and appends their near entries that may pass. It gives a document only once. The first

@@ -69,6 +69,19 @@ TEST(Ivf, ReachesItsRecallOnRowsOfVeryUnequalLengths)
 	}
 }
 
+TEST(Ivf, ReachesItsRecallOnTwoScalesOfRows)
+{
+	std::vector<Values> rows = draw_vectors(12000, 64, 100, 0.7F);
+	const std::vector<Values> queries = take_queries(rows);
+	for (size_t i = 0; i < rows.size(); i += 4)
+		kernels().scale_f32(rows[i].data(), 20, rows[i].data(), rows[i].size());
+	for (const uint32_t lists_per_row : {1, 2}) {
+		DenseRows index(Metric::kInnerProduct, rows);
+		ASSERT_TRUE(index.add_segment(rows, {.lists_per_row = lists_per_row}).is_ok());
+		EXPECT_GE(recall_of(index, queries), 0.95) << lists_per_row;
+	}
+}
+
 TEST(Ivf, FindsTheFarthestRows)
 {
 	std::vector<Values> rows = draw_vectors(6000, 100, 50, 1);
