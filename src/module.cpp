@@ -127,6 +127,7 @@ void on_object_access(ObjectAccessType access, Oid catalog, Oid id, int column, 
 		return;
 	if (access == OAT_POST_CREATE) {
 		hnsw::check_new_relation(id);
+		inverted::check_new_relation(id);
 		pages::note_replacement(id);
 	}
 	if (access == OAT_POST_ALTER && !static_cast<const ObjectAccessPostAlter *>(argument)->is_internal)

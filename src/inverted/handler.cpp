@@ -31,6 +31,17 @@ bool inverted_validate(Oid opclass)
 
 } /* namespace */
 
+void check_new_relation(Oid id)
+{
+	Relation relation = RelationIdGetRelation(id);
+	if (relation == nullptr)
+		return;
+	if (relation->rd_rel->relkind == RELKIND_PARTITIONED_INDEX &&
+		GetIndexAmRoutineByAmId(relation->rd_rel->relam, false)->ambuild == inverted_build)
+		check_element_type(relation);
+	RelationClose(relation);
+}
+
 } /* namespace vecext::inverted */
 
 VECEXT_FUNCTION(invertedhandler)

@@ -251,15 +251,20 @@ bm25::FieldWeights field_weights(Relation index)
 	return weights_in(RelationGetIndexAttOptions(index, false)[0]);
 }
 
-void check_text_fields(Relation index)
+void check_element_type(Relation index)
 {
-	const bool has_arrays = opclass_traits(index).kind == ValueKind::kTextArray;
 	const Oid type = getBaseType(TupleDescAttr(RelationGetDescr(index), 0)->atttypid);
-	if (has_arrays && type != TEXTARRAYOID && type != VARCHARARRAYOID)
+	if (type_is_array(type) && type != TEXTARRAYOID && type != VARCHARARRAYOID)
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_OBJECT_DEFINITION),
 				 errmsg("index \"%s\" cannot take type %s", RelationGetRelationName(index), format_type_be(type)),
 				 errhint("The elements of an array must have type text or varchar. Cast them.")));
+}
+
+void check_text_fields(Relation index)
+{
+	const bool has_arrays = opclass_traits(index).kind == ValueKind::kTextArray;
+	check_element_type(index);
 	if (field_weights(index).count > 0 && !has_arrays)
 		ereport(ERROR, (errcode(ERRCODE_INVALID_PARAMETER_VALUE),
 						errmsg("index \"%s\" has weights but only one field", RelationGetRelationName(index)),

@@ -59,7 +59,9 @@ OpclassTraits opclass_traits(Oid family, Oid type);
 std::string_view text_parameters(Relation index);
 /* Of any index. Without fields there are none. */
 bm25::FieldWeights field_weights(Relation index);
-/* Raises an error if the index has weights but no arrays, or arrays of something else than texts. */
+/* Raises an error if the index has arrays of something else than texts. It reads only the index's column. */
+void check_element_type(Relation index);
+/* The same, and also if the index has weights but no arrays. */
 void check_text_fields(Relation index);
 
 /* Whether an index of texts has the tokens and the weights of the query. */
