@@ -106,7 +106,7 @@ def measure_cost(systems: dict[str, Vecext], cases: Cases, rounds: int) -> None:
         "a phrase": ("", [phrase for phrase in phrases if phrase not in thin]),
         "a phrase of stopwords and at most one token": ("", thin[:50]),
         "three words with typos": (SEARCH_PAGE, others),
-        "three stopwords, all required": (SEARCH_PAGE, stopwords or ["that will have"]),
+        "three stopwords, all required": (SEARCH_PAGE, [*stopwords, "to be or", "that will have", "who are you"]),
         "a misspelling": (SEARCH_PAGE, [word for word, _, _ in cases.misspellings[: len(cases.words)]]),
         "a keystroke": (SEARCH_PAGE, [typed for typed, _ in cases.keystrokes[: len(cases.words)]]),
     }

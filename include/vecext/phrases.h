@@ -7,7 +7,11 @@
  *     article stands for any article.
  *   - A word has its signs, as in C++, C# and -110.
  *   - What joins two digits is the same, and so is an underscore or an @ between two words.
+ *   - The words of a name that has an underscore or an @ are compared whole, not by their stems.
  *   - If the text ends with a star, its last word is a prefix.
+ *
+ * A condition of the kind kStopPrefix asks for a stopword that begins so. Words below the least length count as
+ * stopwords.
  *
  * Nothing here has a destructor.
  */
@@ -32,7 +36,8 @@ struct WrittenWord {
 	std::string_view signs;  /* behind it */
 	std::string_view joint;  /* between the word before and this one; empty if that is unknown */
 	bool has_minus = false;
-	bool is_dropped = false; /* an index lacks it */
+	bool is_in_name = false; /* of a kText: other forms of the word do not fit */
+	bool is_dropped = false; /* it is no token */
 };
 
 class PhraseFinder {
@@ -50,7 +55,7 @@ public:
 	uint32_t most_words() const { return most_words_; }
 	/* False if tokens are enough. */
 	bool needs_words() const { return !texts_.empty(); }
-	bool needs_whole_words() const { return has_prefix_; }
+	bool needs_whole_words() const { return needs_whole_words_; }
 
 	/* A quick test of the next part of a text, for conditions of the kind kText. An index leaves many texts for these.
 	 * May throw std::bad_alloc. */
@@ -97,7 +102,8 @@ private:
 		uint32_t name;
 		std::span<const WrittenWord> words;
 		bool ends_with_prefix;
-		uint32_t matched = 0; /* bit i: the first i + 1 words end the text so far */
+		size_t longest_stopword = 0; /* 0 unless it is a kStopPrefix */
+		uint32_t matched = 0;        /* bit i: the first i + 1 words end the text so far */
 
 		bool advance(const WrittenWord &word) noexcept;
 		bool fits(size_t place, const WrittenWord &word) const noexcept;
@@ -111,7 +117,7 @@ private:
 	ArenaVector<Tokens> phrases_;
 	ArenaVector<Words> texts_;
 	uint32_t most_words_ = 0;
-	bool has_prefix_ = false;
+	bool needs_whole_words_ = false;
 };
 
 } /* namespace vecext::bm25 */

@@ -32,7 +32,7 @@ inline constexpr size_t kMaxQueryBytes = size_t{1} << 20;
 inline constexpr uint32_t kMaxQueryTerms = 16'000;
 /* Phrases and prefixes together. Each takes a step for each token of a text. */
 inline constexpr uint32_t kMaxQueryPatterns = 256;
-/* Conditions of the kind kText, which take several such steps. */
+/* Conditions of the kinds kText and kStopPrefix, which take several such steps. */
 inline constexpr uint32_t kMaxQueryTexts = 64;
 inline constexpr uint32_t kMaxFields = 32, kMaxFieldWeight = 100;
 
@@ -69,8 +69,9 @@ struct TextQuery {
 /* What a document must meet to match. It points into the query. */
 Condition condition_of(const TextQuery &query, Arena arena);
 
-/* False if a text that has only stopwords may meet the condition. An index cannot find those. */
-bool needs_tokens(const Condition &condition) noexcept;
+/* For texts that were joined from several strings. The result holds for such a text whenever the condition holds for
+ * its strings as fields. Null if the condition itself does that, because it excludes no phrase. */
+const Condition *for_joined_strings(const Condition &condition, Arena arena);
 
 /* The distinct tokens of a query, each with an idf of 1. 54000 beyond the limits above. */
 Result<std::span<WeightedToken>> cut_query(const filter::TextOptions &options, std::string_view text, Arena arena);
@@ -156,17 +157,29 @@ private:
 	uint64_t text_ = 1;
 	uint32_t found_words_ = 0, found_phrases_ = 0; /* leaves of this text */
 	bool is_plain_;                                /* each leaf is enough */
-	bool needs_token_ = true;
-	bool has_token_ = false, is_found_ = false;
+	bool is_indexed_ = false;                      /* an index has a key of the text; no other text can match */
+	bool is_found_ = false;
 };
 
 /* Whether an index has keys for pairs of tokens (postings/text.h). */
 enum class Pairs : uint8_t { kOmitted, kStored };
 
-/* The same condition for an index that stores pairs. It is of no use to a TextMatcher. */
-Condition with_pairs(const Condition &condition, Arena arena);
+/* The same condition with the pairs and the stopwords that an index stores. It is of no use to a TextMatcher. */
+Condition for_index(const Condition &condition, const filter::TextOptions &options, Pairs pairs, Arena arena);
 
-/* Turns one text into the vector that an index stores. */
+/* Tells which stopwords of a text or a phrase make a pair with a neighbour. Indexes store these, so the rule must never change. */
+class WordPairs {
+public:
+	/* The key of the word before, or 0 if the two make no such pair. */
+	uint32_t advance(std::string_view word, uint32_t key, bool is_dropped) noexcept;
+
+private:
+	uint32_t previous_key_ = 0;
+	size_t dropped_bytes_ = 0; /* of the word before; 0 if it is a token */
+};
+
+/* Turns one text into the vector that an index stores. From version 3 of the tokenizer on, it has keys for stopwords too.
+ * They do not count in its length. */
 class TextVector {
 public:
 	TextVector(const filter::TextOptions &options, Arena arena, Pairs pairs = Pairs::kOmitted) noexcept;
@@ -179,7 +192,8 @@ public:
 	std::string_view words() const { return words_.packed(); }
 
 private:
-	void add_neighbour(std::string_view token);
+	void add_in_order(std::string_view word, bool is_dropped);
+	void add_pair(uint32_t first, uint32_t second);
 	void keep_distinct_pairs() noexcept;
 	size_t distinct_tokens() { return words_.entries().size() - inflections_; }
 
@@ -191,6 +205,7 @@ private:
 	ArenaVector<uint32_t> pairs_;
 	uint32_t previous_key_ = 0; /* 0 before the first token */
 	bool follows_ideograph_ = false;
+	WordPairs word_pairs_;
 };
 
 } /* namespace vecext::bm25 */

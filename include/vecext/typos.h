@@ -54,7 +54,8 @@ private:
 	bool has_near_form(std::string_view stem) const;
 
 	std::string_view word_, token_;
-	const char *stemmer_;
+	bool has_stems_;
+	const char *stemmer_; /* null unless the index leaves the last letters of words to be guessed */
 	Characters characters_;
 	uint8_t is_foreign_[256]; /* 1 for a byte that begins a character, and that the word lacks */
 	size_t edits_;

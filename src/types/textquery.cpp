@@ -127,6 +127,8 @@ void TextRanker::add_field(std::string_view text, uint32 weight)
 TextMatch TextRanker::compare(Datum datum, TextForm form)
 {
 	TextMatch best = {0, false};
+	if (query_.terms.empty())
+		return best;
 	read(datum, form, [&] {
 		best = {std::max(best.score, scorer_.score()), best.overlaps || !scorer_.common_terms().empty()};
 	});

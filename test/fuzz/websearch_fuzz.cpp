@@ -132,15 +132,13 @@ void search_one_text(uint8_t options, std::string_view input, Arena arena)
 
 	const bm25::TextQuery query =
 		read_typed({tokens, {(options & 8) != 0, (options & 16) != 0}, arena}, typed, text, corpus, arena);
-	const Condition condition = bm25::with_pairs(bm25::condition_of(query, arena), arena);
+	const Condition condition = bm25::for_index(bm25::condition_of(query, arena), tokens, bm25::Pairs::kStored, arena);
 	bm25::TextMatcher matcher(query, tokens, arena);
 	matcher.add(text);
 	const Verdict wrong = matcher.matches() ? Verdict::kNo : Verdict::kYes;
-	if (bm25::needs_tokens(condition)) {
-		require(verdict_of_segment(corpus, condition) != wrong, "a segment agrees with the operator");
-		require(judge(condition, vector, counts.words()) != wrong && judge(condition, vector, "") != wrong,
-				"so does a pending row");
-	}
+	require(verdict_of_segment(corpus, condition) != wrong, "a segment agrees with the operator");
+	require(judge(condition, vector, counts.words()) != wrong && judge(condition, vector, "") != wrong,
+			"so does a pending row");
 	bm25::TextScorer scorer(query, tokens, arena);
 	scorer.add(text);
 	require(scorer.scoring().bound(vector) >= scorer.score(), "an index bounds the score");

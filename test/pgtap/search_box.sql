@@ -33,18 +33,19 @@ FROM unnest('{v1,v3}'::regclass[]) index, (VALUES
 	('release 3.2.1', 'release -1.2.3', true), ('release 1.2.3', 'release -1.2.3', false),
 	('2024-02-01', '2024-01-02', false), ('size_max', 'max_size', false), ('x.y.z', 'y.x.z', false),
 	('5, 1', '5.1', false), ('error code', 'error_code', false), ('RFC 1950', 'RFC-1950', true), ('5.1', '"5 1"', true),
+	('max_files', 'max_file', false), ('Max_Files', 'max_files', true), ('ann@mail.examples.org', 'ann@mail.example.org', false),
 	('fox, red', 'red,fox', true), ('a well known fact', 'well-known', true), ('well-known', 'well-knwon', true),
 	('known well', 'well-known', false), ('10.2.0.1', '10.0.1*', false), ('10.0.15.2', '10.0.1*', true),
 	-- Typos
 	('availability', 'availbility', true), ('function', 'fractional', false), ('simple', 'smple', true),
-	('happy', 'hapyp', true), ('restoring', 'restroing', true), ('connector', 'conetor', true), ('plenty', 'planet', false), ('backup', 'abckup', true), ('plant', 'planets', true),
+	('happy', 'hapyp', true), ('restoring', 'restroing', true), ('connector', 'conetor', true), ('plenty', 'planet', false), ('backup', 'abckup', true), ('plants', 'planets', true), ('large', 'lagre', true),
 	('context', 'contention', false), ('stop before lunch', 'stop befoer lunch', true), ('stop lunch', 'stop otter', false),
 	('their lunch with us', 'thier whith', false), ('what a thing', 'wheat th*', false), ('please don''t stop', '"please don''t*', true),
 	-- Stopwords
-	('Lord of the Rings', 'lord of th*', true), ('Lord of the Rings', 'of th*', true), ('Lord Byron', 'th*', false),
+	('Lord of the Rings', 'lord of th*', true), ('Lord Byron', 'th*', false),
 	('Lord of the Rings', '"lord of th*', true), ('Lord of War', '"lord of th*', false),
 	('vitamin C', '"vitamin D"', false), ('vitamin D', '"vitamin D"', true), ('vitamin C', '"vitamin A"', false),
-	('vitamin C', 'vitamin -"vitamin A"', true), ('she won', 'won', true), ('to be', '"to be"', true), ('be to', '"to be"', false),
+	('vitamin C', 'vitamin -"vitamin A"', true),  ('be to', '"to be"', false),
 	('point time', '"point in time"', false), ('point in time', '"point time"', false), ('points in time', '"point in time"', true),
 	('hunts the foxes', '"hunt a fox"', true), ('flights from Rome', '"flights to Rome"', false), ('free willing', '"free will"', false),
 	-- Signs
@@ -52,6 +53,22 @@ FROM unnest('{v1,v3}'::regclass[]) index, (VALUES
 	('error 110', 'error -"110"', false), ('C', 'C++', false), ('C#', 'C++', false), ('in C++.', 'c++', true), ('C', 'C#', false),
 	('C and Go', 'go -C++', true), ('Notepad++', 'notepad', true), ('Notepad', 'notepad++', false)
 	) cases (body, typed, is_found);
+
+-- Only version 3 indexes stopwords. An older index ignores them unless a token is required too.
+SELECT is(ARRAY[finds(body, typed, 'v1'), finds(body, typed, 'v3')], found::boolean[], format('versions 1 and 3: %s in "%s"', typed, body))
+FROM (VALUES ('Lord of the Rings', 'of th*', '{f,t}'), ('a theory', 'th*', '{t,t}'), ('she won', 'won', '{f,t}'), ('to be', '"to be"', '{f,t}'),
+	('The Who', 'the who', '{f,t}'), ('willing', 'will', '{f,f}'), ('to be', 'fox OR "to be"', '{f,t}'), ('fox to be', 'fox "to be"', '{t,t}'),
+	('be to fox', 'fox "to be"', '{f,f}'), ('to be a fox', '-dog -"to be"', '{t,f}'), ('the', '-dog', '{f,t}'), ('...', '-dog', '{f,f}'),
+	('of an all', '"of the all"', '{f,t}'), ('é of the', '"of th*', '{f,t}'), ('pain', 'pine', '{t,f}')) cases (body, typed, found);
+CREATE INDEX lengths ON doc USING inverted (body text_bm25_ops (parameters =
+	'{"language": "german", "tokenizer_version": 3, "ascii_folding": true, "min_token_len": 2, "max_token_len": 6}'));
+SELECT is(finds(body, typed, 'lengths'), is_found, format('with limits of length: %s in "%s"', typed, body))
+FROM (VALUES ('für', 'fü*', true), ('x', 'x', true), ('x y', '"y x"', false), ('Zugspitze', 'zugspitze', true), ('Matterhorn', 'zugspitze', false))
+	cases (body, typed, is_found);
+DROP INDEX lengths;
+
+CALL hold('Vitamin C', 'at -40°C', '40 cars');
+SELECT is(hits(ask('-40°C', index, false)), '{at -40°C}', index || ': a unit belongs to its number') FROM unnest('{v1,v3}'::regclass[]) index;
 
 SELECT is(ARRAY(SELECT jsonb_object_keys(plain_textquery(body, '{"language": "en", "tokenizer_version": 3}')::text::jsonb -> 'terms')
 	ORDER BY 1), tokens::text[], 'version 3 cuts ' || body)
@@ -65,14 +82,15 @@ CREATE TABLE sentence AS SELECT unnest(ARRAY[$$The Lord of the Rings isn't a sta
 	$$I won't mail ann@example.org: it's dying at -1.5 (I/O error 10.0.1.2)$$]) AS typed;
 TRUNCATE doc;
 INSERT INTO doc (body) TABLE sentence;
-SELECT is_empty(format($$SELECT left(typed, n) FROM sentence, generate_series(1, length(typed)) n
-	WHERE typed <> ALL (hits(ask(%L || rtrim(left(typed, n)) || '*', %L, %L))) LIMIT 5$$, quote, index, all_words),
+SELECT is_empty(format($$SELECT left(typed, n) FROM sentence, generate_series(%s, length(typed)) n
+	WHERE typed <> ALL (hits(ask(%L || rtrim(left(typed, n)) || '*', %L, %L))) LIMIT 5$$,
+		CASE index::text WHEN 'v1' THEN 12 ELSE 1 END, quote, index, all_words), -- version 1 needs a token
 	format('%s: no keystroke loses a text, with all_words %s and the start <%s>', index, all_words, quote))
 FROM unnest('{v1,v3}'::regclass[]) index, unnest('{t,f}'::boolean[]) all_words, unnest(ARRAY['', '"']) quote;
 
 CALL hold('file', 'fix', 'failed', 'fine');
 SELECT is(hits(ask('file')), '{file,fine}', 'a known word finds no stem by an invented ending');
-SELECT is(ask('kernel OR to-do')::text, ask('kernel')::text, 'joined stopwords are no alternative, which would read all texts');
+SELECT is(ask('kernel OR to-do')::text, ask('kernel')::text, 'joined stopwords are no alternative');
 
 -- Variants do not add up.
 CALL hold('card care cast cars', 'cart wheel nut set', 'cart card care cast');
@@ -106,8 +124,28 @@ BEGIN
 	EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || statement INTO plan;
 	RETURN plan;
 END $$;
-SELECT matches(plan_of($$SELECT FROM doc WHERE body @@ ask('"more advanced"') ORDER BY body <#> ask('"more advanced"') LIMIT 5$$),
-	'"Rows Checked": 201,', 'only these are tested');
+SELECT matches(plan_of(format('SELECT FROM doc WHERE body @@ ask(%1$L, %2$L) ORDER BY body <#> ask(%1$L, %2$L) LIMIT 5', typed, index)),
+	format('"Rows Checked": %s,', rows), format('%s tests %s texts for %s', index, rows, typed))
+FROM (VALUES ('v1', '"more advanced"', 201), ('v3', '"more advanced"', 1), ('v1', 'to be or', 0), ('v3', 'to be or', 0), ('v3', '"of a"', 1),
+	('v3', '"other than"', 0)) cases (index, typed, rows);
+
+-- Stopwords neither make a count read texts, nor change a score.
+CREATE TABLE line AS SELECT i, (ARRAY['the fox', 'a theory', 'to be', 'be to', 'red dog, red', NULL])[1 + i % 6] AS body FROM generate_series(1, 600) i;
+CREATE INDEX line_1 ON line USING inverted (body text_bm25_ops (parameters = '{"language": "english"}'));
+CREATE INDEX line_3 ON line USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer_version": 3}'));
+CREATE FUNCTION counts_of(index regclass) RETURNS bigint[] RETURN textquery_counts(to_textquery('red fox', index), index);
+SELECT is(counts_of('line_3'), '{300,500,100,100}', 'texts of only stopwords are not among the statistics');
+DELETE FROM line WHERE i <= 60;
+INSERT INTO line VALUES (0, 'to be'), (0, 'a fox');
+SELECT is(counts_of('line_3'), counts_of('line_1'), 'also if they are deleted or pending');
+SELECT inverted_merge('line_1'), inverted_merge('line_3') \g /dev/null
+VACUUM line;
+SELECT is(counts_of('line_3'), counts_of('line_1'), 'or vacuumed');
+SELECT is_empty($$SELECT inverted_check('line_3')$$, 'an index with stopwords is sound');
+SELECT matches(plan_of(format('SELECT count(*) FROM line WHERE body @@ ask(%L, %L, false)', typed, index)),
+	format('"Actual Rows": %s[,.].*"Heap Fetches": %s[,}]', matches, texts), format('%s counts %s with %s texts', index, typed, texts))
+FROM (VALUES ('line_3', 'th*', 180, 0), ('line_3', 'be to', 181, 0), ('line_3', 'dog OR "to be"', 181, 91),
+	('line_1', 'th*', 90, 0), ('line_1', 'be to', 0, 0), ('line_1', 'dog OR "to be"', 90, 0)) cases (index, typed, matches, texts);
 
 -- Fields of varchar
 CREATE TABLE post AS SELECT ('title ' || i)::varchar(20) AS title, 'body ' || i % 7 AS body FROM generate_series(1, 100) i;
@@ -117,5 +155,8 @@ ORDER BY ARRAY[title, body] <#> to_textquery('5', 'post_words') LIMIT 1;
 SELECT results_eq('by_fields', ARRAY['title 5'], 'an array of varchar is searched');
 SELECT matches(plan_of('EXECUTE by_fields'), '"Index( Name)?": "post_words"', 'by its index');
 SELECT throws_ok('CREATE INDEX ON post USING inverted ((ARRAY[length(body)]))', '42P17', NULL, 'other arrays are refused');
+CREATE TABLE unfilled (numbers int[], names varchar[]) PARTITION BY LIST (numbers);
+SELECT throws_ok('CREATE INDEX ON unfilled USING inverted (numbers)', '42P17', NULL, 'also without partitions');
+SELECT lives_ok('CREATE INDEX ON unfilled USING inverted (names)', 'where texts are taken');
 
 SELECT finish();

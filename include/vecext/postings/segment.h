@@ -59,10 +59,11 @@ struct Segment {
 	uint8_t dictionary_height;
 	uint8_t flags;
 
-	static constexpr uint8_t kExtremeNorms = 1, kVocabulary = 2;
+	static constexpr uint8_t kExtremeNorms = 1, kVocabulary = 2, kBareRuns = 4;
 	/* Whether a norm may overflow or underflow in the cosine operator. */
 	bool has_extreme_norms() const { return (flags & kExtremeNorms) != 0; }
 	bool has_vocabulary() const { return (flags & kVocabulary) != 0; }
+	bool has_bare_runs() const { return (flags & kBareRuns) != 0; }
 };
 static_assert(sizeof(Segment) == 64);
 

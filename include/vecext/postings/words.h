@@ -29,6 +29,9 @@ inline bool is_inflection(std::string_view spelling) noexcept
 	return spelling.starts_with(kInflectionMark);
 }
 
+/* The spelling of a stopword begins with this byte, which UTF-8 lacks. So no token, prefix or typo finds it. */
+inline constexpr char kStopwordMark = '\xfc';
+
 /* A walk over a vocabulary tests each entry, and its prefixes are too short to pay for a call of memcmp(). */
 inline bool has_short_prefix(std::string_view spelling, std::string_view prefix) noexcept
 {
@@ -60,8 +63,9 @@ public:
 
 	void add(std::string_view spelling, uint64_t count);
 	void add_token(std::string_view token, uint64_t count);
-	/* True if it is new. It leaves out one that is too long, or that no unfinished word would need. */
-	bool add_inflection(std::string_view word, std::string_view stem);
+	/* True if it is new. It leaves out one that is too long. Without `for_typos`, it also leaves out one that no
+	 * unfinished word would need. */
+	bool add_inflection(std::string_view word, std::string_view stem, bool for_typos);
 
 	/* The caller may reorder them once all are added. */
 	std::span<Entry> entries() { return {entries_.begin(), entries_.size()}; }

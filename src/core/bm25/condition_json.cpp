@@ -12,11 +12,11 @@ namespace vecext::bm25 {
 namespace {
 
 /* By Condition::Kind. */
-constexpr std::string_view kMatchNames[] = {"", "", "prefix", "phrase", "text", "all", "any", "not"};
+constexpr std::string_view kMatchNames[] = {"", "", "prefix", "phrase", "text", "stopword_prefix", "all", "any", "not"};
 
 bool has_word(Condition::Kind kind)
 {
-	return kind == Condition::kPrefix || kind == Condition::kText;
+	return kind == Condition::kPrefix || kind == Condition::kText || kind == Condition::kStopPrefix;
 }
 
 class MatchReader {
@@ -42,7 +42,7 @@ public:
 			return refuse(value);
 		if (condition->kind <= Condition::kPhrase && ++patterns_ > kMaxQueryPatterns)
 			return too_many_patterns();
-		if (condition->kind == Condition::kText && ++texts_ > kMaxQueryTexts)
+		if (condition->is_as_written() && ++texts_ > kMaxQueryTexts)
 			return Status::error(ErrorKind::kLimitExceeded, "\"match\" of a text query cannot have more than %u texts",
 								 kMaxQueryTexts);
 		if (!has_word(condition->kind))
@@ -73,9 +73,8 @@ private:
 	{
 		return Status::error(ErrorKind::kInvalidParameter, "\"match\" of a text query cannot have %s",
 							 excerpt_of(value.source()).c_str())
-			.hint(
-				"A condition is a token, or an object with one of prefix, phrase, text, all, any and not. None may be "
-				"empty.");
+			.hint("A condition is a token, or an object with one of prefix, phrase, text, stopword_prefix, all, any "
+				  "and not. None may be empty.");
 	}
 
 	Status read_parts(const filter::JsonValue &operand, int depth, Condition *condition)

@@ -2,6 +2,7 @@
  * condition_json.h: the member "match" of a textquery.
  *
  *     condition = "token" | {"prefix": "tok"} | {"phrase": ["token", ...]}
+ *               | {"text": "words as written"} | {"stopword_prefix": "th"}
  *               | {"all": [condition, ...]} | {"any": [condition, ...]} | {"not": condition}
  */
 #pragma once

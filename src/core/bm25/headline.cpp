@@ -73,9 +73,9 @@ void Headline::list_patterns(const Condition &condition)
 {
 	if (condition.kind == Condition::kPrefix)
 		prefixes_.push_back(condition.word);
-	if (condition.kind == Condition::kPhrase || condition.kind == Condition::kText) {
+	if (condition.kind == Condition::kPhrase || condition.is_as_written()) {
 		phrases_.add(condition, sought_.size());
-		sought_.push_back({condition.kind == Condition::kText, 0});
+		sought_.push_back({condition.is_as_written(), 0});
 	} else if (condition.kind != Condition::kNot) {
 		for (const Condition &part : condition.parts())
 			list_patterns(part);

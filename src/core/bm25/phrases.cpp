@@ -27,9 +27,22 @@ const uint32_t *phrase_fallbacks(std::span<const Condition> tokens, Arena arena)
 	return fallback;
 }
 
-bool is_article(std::string_view word)
+/* A name reaches from blank to blank, as in ann@mail.example.org. */
+void mark_names(std::span<WrittenWord> words)
 {
-	return word == "a" || word == "an" || word == "the";
+	const auto is_apart = [](const WrittenWord &left, const WrittenWord &right) {
+		const char *end = left.source.data() + left.source.size();
+		return end + 1 != right.source.data() || *end <= ' ';
+	};
+	for (auto first = words.begin(); first != words.end();) {
+		const auto last = std::adjacent_find(first, words.end(), is_apart);
+		const std::span<WrittenWord> run(first, last == words.end() ? last : last + 1);
+		const bool is_name =
+			std::ranges::any_of(run, [](const WrittenWord &word) { return word.joint == "_" || word.joint == "@"; });
+		for (WrittenWord &word : run)
+			word.is_in_name = is_name && !word.is_dropped;
+		first += std::ssize(run);
+	}
 }
 
 /* Each matched part of a phrase grows by one word or ends, and a new one may begin. */
@@ -54,23 +67,27 @@ void PhraseFinder::add(const Condition &phrase, uint32_t name)
 {
 	if (phrase.kind == Condition::kText)
 		return add_text(phrase.word, name);
+	if (phrase.kind == Condition::kStopPrefix) {
+		const auto *word = new (arena_.allocate<WrittenWord>(1)) WrittenWord{
+			.token = phrase.word, .whole = phrase.word, .source = {}, .signs = {}, .joint = {}, .is_dropped = true};
+		texts_.push_back({name, {word, 1}, true, std::max(options_->max_length, 1U)});
+		return;
+	}
 	phrases_.push_back({name, phrase.parts(), phrase_fallbacks(phrase.parts(), arena_)});
 	most_words_ = std::max(most_words_, phrase.count);
 }
 
 void PhraseFinder::add_text(std::string_view text, uint32_t name)
 {
-	const std::string_view starless = text.substr(0, text.find_last_not_of('*') + 1);
-	const std::span<WrittenWord> all = written_words(*options_, starless, kMostTextWords + 1, arena_);
-	const std::span<WrittenWord> words = all.first(std::min<size_t>(all.size(), kMostTextWords));
+	const auto [words, ends_with_prefix] = words_of_text(*options_, text, arena_);
 	if (words.empty())
 		return;
-	const bool ends_with_prefix = starless.size() < text.size() && words.size() == all.size();
 	if (ends_with_prefix)
 		words.back().whole = copy_to(arena_, as_prefix(words.back().whole));
 	texts_.push_back({name, words, ends_with_prefix});
 	most_words_ = std::max(most_words_, static_cast<uint32_t>(words.size()));
-	has_prefix_ = has_prefix_ || ends_with_prefix;
+	mark_names(words);
+	needs_whole_words_ = needs_whole_words_ || ends_with_prefix || std::ranges::any_of(words, &WrittenWord::is_in_name);
 }
 
 bool PhraseFinder::implies(const Condition &text, const Condition &phrase) const
@@ -130,12 +147,14 @@ bool PhraseFinder::Words::fits(size_t place, const WrittenWord &word) const noex
 {
 	const WrittenWord &wanted = words[place];
 	const bool is_last = place + 1 == words.size();
+	if (longest_stopword > 0)
+		return word.is_dropped && word.token.size() <= longest_stopword && word.token.starts_with(wanted.token);
 	if ((wanted.has_minus && !word.has_minus) ||
 		(!wanted.joint.empty() && !word.joint.empty() && word.joint != wanted.joint))
 		return false;
 	if (is_last && ends_with_prefix)
 		return (!wanted.is_dropped && word.token == wanted.token) || word.whole.starts_with(wanted.whole);
-	if (!wanted.signs.empty() && word.signs != wanted.signs)
+	if ((!wanted.signs.empty() && word.signs != wanted.signs) || (wanted.is_in_name && word.whole != wanted.whole))
 		return false;
 	return word.is_dropped == wanted.is_dropped &&
 		   (word.token == wanted.token ||

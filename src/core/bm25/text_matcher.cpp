@@ -11,20 +11,33 @@ namespace vecext::bm25 {
 
 namespace {
 
-bool requires_a_token(const Condition &condition)
+/* Every tokenizer cuts at a blank. */
+constexpr std::string_view kNoToken = " ";
+
+bool is_phrase(const Condition &condition)
 {
-	if (condition.kind == Condition::kAll)
-		return std::ranges::any_of(condition.parts(), requires_a_token);
-	if (condition.kind == Condition::kAny)
-		return std::ranges::all_of(condition.parts(), requires_a_token);
-	return condition.kind != Condition::kNot && condition.kind != Condition::kText;
+	return condition.kind == Condition::kPhrase || condition.is_as_written();
 }
 
-/* Whether a kText can help to meet the condition, with no token required beside it. */
-bool has_lone_text(const Condition &condition)
+bool excludes_a_phrase(const Condition &condition, bool is_excluded)
 {
-	return condition.kind == Condition::kText || (condition.kind != Condition::kNot && !requires_a_token(condition) &&
-												  std::ranges::any_of(condition.parts(), has_lone_text));
+	if (is_phrase(condition))
+		return is_excluded;
+	return std::ranges::any_of(condition.parts(), [&](const Condition &part) {
+		return excludes_a_phrase(part, is_excluded != (condition.kind == Condition::kNot));
+	});
+}
+
+Condition without_excluded_phrases(Condition condition, bool is_excluded, Arena arena)
+{
+	if (is_phrase(condition))
+		return is_excluded ? token_condition(kNoToken) : condition;
+	auto *parts = arena.allocate<Condition>(condition.count);
+	std::ranges::transform(condition.parts(), parts, [&](const Condition &part) {
+		return without_excluded_phrases(part, is_excluded != (condition.kind == Condition::kNot), arena);
+	});
+	condition.first = parts;
+	return condition;
 }
 
 constexpr auto kWordOfLeaf = [](const auto &leaf) { return leaf.condition->word; };
@@ -40,9 +53,10 @@ Condition condition_of(const TextQuery &query, Arena arena)
 	return {.kind = Condition::kAny, .first = tokens, .count = static_cast<uint32_t>(query.terms.size())};
 }
 
-bool needs_tokens(const Condition &condition) noexcept
+const Condition *for_joined_strings(const Condition &condition, Arena arena)
 {
-	return !has_lone_text(condition);
+	return excludes_a_phrase(condition, false) ? kept_in(arena, without_excluded_phrases(condition, false, arena))
+											   : nullptr;
 }
 
 TextMatcher::TextMatcher(const TextQuery &query, const filter::TextOptions &options, Arena arena)
@@ -51,9 +65,7 @@ TextMatcher::TextMatcher(const TextQuery &query, const filter::TextOptions &opti
 	nodes_.init(arena, 0);
 	tokens_.init(arena, 0);
 	prefixes_.init(arena, 0);
-	const Condition *condition = kept_in(arena, condition_of(query, arena));
-	needs_token_ = needs_tokens(*condition);
-	compile(*condition, true);
+	compile(*kept_in(arena, condition_of(query, arena)), true);
 	std::ranges::sort(tokens_, is_shorter_or_less, kWordOfLeaf);
 }
 
@@ -61,7 +73,7 @@ void TextMatcher::compile(const Condition &condition, bool is_enough)
 {
 	const uint32_t node = nodes_.size();
 	nodes_.push_back({condition.kind, is_enough, 0, 0});
-	if (condition.kind == Condition::kPhrase || condition.kind == Condition::kText)
+	if (is_phrase(condition))
 		phrases_.add(condition, node);
 	else if (condition.kind == Condition::kToken || condition.kind == Condition::kPrefix)
 		(condition.kind == Condition::kToken ? tokens_ : prefixes_).push_back({&condition, node});
@@ -78,7 +90,7 @@ void TextMatcher::begin_text() noexcept
 {
 	text_++;
 	found_words_ = found_phrases_ = 0;
-	has_token_ = is_found_ = false;
+	is_indexed_ = is_found_ = false;
 	begin_field();
 }
 
@@ -90,7 +102,7 @@ void TextMatcher::begin_field() noexcept
 void TextMatcher::add(std::string_view step)
 {
 	const auto needs_words = [this] {
-		return !is_found_ && (!has_token_ || found_words_ < tokens_.size() + prefixes_.size());
+		return !is_indexed_ || (!is_found_ && found_words_ < tokens_.size() + prefixes_.size());
 	};
 	if (!is_found_ && found_phrases_ < phrases_.size() && phrases_.may_find_in(step))
 		add_to_phrases(step);
@@ -98,6 +110,11 @@ void TextMatcher::add(std::string_view step)
 		for_each_token(*options_, step, filter::TextSide::kDocument, [&](std::string_view token) {
 			add_word(token);
 			return needs_words();
+		});
+	if (!is_indexed_ && !is_plain_ && indexes_all_words(*options_))
+		for_each_written_word(*options_, step, false, [this](const WrittenWord &) {
+			is_indexed_ = true;
+			return false;
 		});
 }
 
@@ -107,13 +124,13 @@ void TextMatcher::add_to_phrases(std::string_view step)
 	const auto needs_more = [this] { return !is_found_ && found_phrases_ < phrases_.size(); };
 	if (phrases_.needs_words())
 		for_each_written_word(*options_, step, phrases_.needs_whole_words(), [&](const WrittenWord &word) {
-			has_token_ = has_token_ || !word.is_dropped;
+			is_indexed_ = is_indexed_ || !word.is_dropped;
 			phrases_.advance(word, found);
 			return needs_more();
 		});
 	else
 		for_each_token(*options_, step, filter::TextSide::kPhrase, [&](std::string_view token) {
-			has_token_ = true;
+			is_indexed_ = true;
 			phrases_.advance(token, found);
 			return needs_more();
 		});
@@ -121,7 +138,7 @@ void TextMatcher::add_to_phrases(std::string_view step)
 
 void TextMatcher::add_word(std::string_view token) noexcept
 {
-	has_token_ = true;
+	is_indexed_ = true;
 	const Leaf *leaf = std::ranges::lower_bound(tokens_, token, is_shorter_or_less, kWordOfLeaf);
 	for (; leaf != tokens_.end() && leaf->condition->word == token && nodes_[leaf->node].text != text_; leaf++)
 		note(leaf->node);
@@ -140,7 +157,7 @@ void TextMatcher::note(uint32_t node) noexcept
 
 bool TextMatcher::matches() const noexcept
 {
-	return is_found_ || ((has_token_ || (!needs_token_ && found_phrases_ > 0)) && !is_plain_ && holds(0));
+	return is_indexed_ && (is_found_ || (!is_plain_ && holds(0)));
 }
 
 bool TextMatcher::holds(uint32_t node) const noexcept

@@ -2,8 +2,10 @@
  * text_vector.cpp: turns texts into the vectors of an index, and phrases into their keys. See vecext/textquery.h.
  */
 #include <algorithm>
+#include <utility>
 
 #include "core/bm25/tokens.h"
+#include "core/bm25/written_words.h"
 #include "vecext/textquery.h"
 
 namespace vecext::bm25 {
@@ -29,7 +31,45 @@ bool has_only_phrase_tokens(const filter::TextOptions &options, std::string_view
 		   (options.version == 1 || (!options.turkic_case && is_plain_ascii(text)));
 }
 
-/* Each term is key << 8 | count, in ascending order. A pair has the count 0, so it does not add to a token's. */
+/* Words beyond the greatest length are meant to take no space, so they share one spelling. */
+std::string spelling_of_dropped(const filter::TextOptions &options, std::string_view word)
+{
+	return std::string(1, postings::kStopwordMark).append(word.size() <= options.max_length ? word : "");
+}
+
+Condition pair_condition(uint32_t first, uint32_t second, Arena arena)
+{
+	auto *keys = arena.allocate<Condition>(2);
+	keys[0] = {Condition::kKey, postings::pair_key(first, second)};
+	keys[1] = {Condition::kKey, postings::kAnyPairKey};
+	return {.kind = Condition::kAny, .first = keys, .count = 2};
+}
+
+/* The query has the tokens of a kText beside it. The index can vouch only for a single stopword. */
+Condition stopwords_of_text(const filter::TextOptions &options, std::string_view text, Pairs pairs, Arena arena)
+{
+	const auto [words, ends_with_prefix] = words_of_text(options, text, arena);
+	ArenaVector<Condition> parts;
+	parts.init(arena, 0);
+	WordPairs neighbours;
+	for (size_t i = 0; i + (ends_with_prefix ? 1 : 0) < words.size(); i++) {
+		const WrittenWord &word = words[i];
+		const Condition token =
+			token_condition(word.is_dropped ? copy_to(arena, spelling_of_dropped(options, word.token)) : word.token);
+		if (const uint32_t first = neighbours.advance(word.token, token.key, word.is_dropped);
+			first != 0 && pairs == Pairs::kStored)
+			parts.push_back(pair_condition(first, token.key, arena));
+		if (word.is_dropped && !(i > 0 && i + 1 < words.size() && is_article(word.token)))
+			parts.push_back(token);
+	}
+	if (words.size() == 1 && parts.size() == 1 && parts[0].word.size() > 1 && words[0].signs.empty() &&
+		!words[0].has_minus)
+		return parts[0];
+	return {
+		.kind = words.empty() ? Condition::kAny : Condition::kPhrase, .first = parts.begin(), .count = parts.size()};
+}
+
+/* Each term is key << 8 | count, in ascending order. Pairs and stopwords have the count 0, so they do not add to a token's. */
 postings::VectorView vector_of_terms(std::span<const uint64_t> terms, uint32_t length, Arena arena)
 {
 	auto *keys = arena.allocate<uint32_t>(postings::kLengthKeys + terms.size());
@@ -46,21 +86,31 @@ postings::VectorView vector_of_terms(std::span<const uint64_t> terms, uint32_t l
 
 } /* namespace */
 
-Condition with_pairs(const Condition &condition, Arena arena)
+/* Within a phrase, one article stands for another. The shortest stopwords would add 8 % to an index if they made pairs with tokens. */
+uint32_t WordPairs::advance(std::string_view word, uint32_t key, bool is_dropped) noexcept
 {
+	constexpr size_t kLeastBesideToken = 3;
+	const size_t bytes = is_dropped ? word.size() : 0, before = std::exchange(dropped_bytes_, bytes);
+	const uint32_t own = is_dropped && is_article(word) ? 0 : key, previous = std::exchange(previous_key_, own);
+	return own != 0 && (std::min(before, bytes) > 0 || std::max(before, bytes) >= kLeastBesideToken) ? previous : 0;
+}
+
+Condition for_index(const Condition &condition, const filter::TextOptions &options, Pairs pairs, Arena arena)
+{
+	if (condition.kind == Condition::kText && indexes_all_words(options))
+		return stopwords_of_text(options, condition.word, pairs, arena);
+	if (condition.kind == Condition::kStopPrefix && indexes_all_words(options))
+		return {.kind = Condition::kPrefix,
+				.word = copy_to(arena, postings::kStopwordMark + std::string(condition.word))};
 	ArenaVector<Condition> parts;
 	parts.init(arena, condition.count);
-	for (uint32_t i = 1; condition.kind == Condition::kPhrase && i < condition.count; i++) {
+	for (uint32_t i = 1; pairs == Pairs::kStored && condition.kind == Condition::kPhrase && i < condition.count; i++) {
 		const Condition &first = condition.first[i - 1], &second = condition.first[i];
-		if (is_lone_ideograph(first.word) && is_lone_ideograph(second.word))
-			continue;
-		auto *keys = arena.allocate<Condition>(2);
-		keys[0] = {Condition::kKey, postings::pair_key(first.key, second.key)};
-		keys[1] = {Condition::kKey, postings::kAnyPairKey};
-		parts.push_back({.kind = Condition::kAny, .first = keys, .count = 2});
+		if (!is_lone_ideograph(first.word) || !is_lone_ideograph(second.word))
+			parts.push_back(pair_condition(first.key, second.key, arena));
 	}
 	for (const Condition &part : condition.parts())
-		parts.push_back(with_pairs(part, arena));
+		parts.push_back(for_index(part, options, pairs, arena));
 	return {condition.kind, condition.key, condition.word, parts.begin(), parts.size()};
 }
 
@@ -72,37 +122,61 @@ TextVector::TextVector(const filter::TextOptions &options, Arena arena, Pairs pa
 
 Status TextVector::add(std::string_view step, uint32_t weight)
 {
-	const bool wants_pairs = use_of_pairs_ == Pairs::kStored,
-			   in_one_pass = wants_pairs && has_only_phrase_tokens(*options_, step);
+	const bool wants_all = indexes_all_words(*options_), wants_order = wants_all || use_of_pairs_ == Pairs::kStored;
+	const bool in_one_pass = wants_order && has_only_phrase_tokens(*options_, step);
 	std::string_view unstemmed;
+	bool is_dropped = false;
+	const auto fits = [this] { return distinct_tokens() <= postings::kMaxTextTerms; };
 	const auto add = [&](std::string_view token) {
 		if (in_one_pass)
-			add_neighbour(token);
+			add_in_order(token, is_dropped);
+		if (is_dropped)
+			return fits();
 		words_.add_token(token, weight);
-		if (!unstemmed.empty() && inflections_ < postings::kMaxTextTerms && words_.add_inflection(unstemmed, token))
+		if (!unstemmed.empty() && inflections_ < postings::kMaxTextTerms &&
+			words_.add_inflection(unstemmed, token, wants_all))
 			inflections_++;
-		return distinct_tokens() <= postings::kMaxTextTerms;
+		return fits();
+	};
+	const auto add_again = [&](std::string_view token) {
+		add_in_order(token, is_dropped);
+		return fits();
 	};
 	if (!for_each_token(*options_, step, filter::TextSide::kDocument, add,
-						options_->stemmer != nullptr ? &unstemmed : nullptr))
+						options_->stemmer != nullptr ? &unstemmed : nullptr,
+						wants_all && in_one_pass ? &is_dropped : nullptr))
 		return too_many_terms();
-	if (wants_pairs && !in_one_pass)
-		for_each_token(*options_, step, filter::TextSide::kPhrase, [this](std::string_view token) {
-			add_neighbour(token);
-			return true;
-		});
+	if (wants_order && !in_one_pass &&
+		!for_each_token(*options_, step, filter::TextSide::kPhrase, add_again, nullptr,
+						wants_all ? &is_dropped : nullptr))
+		return too_many_terms();
 	return Status::ok();
 }
 
-void TextVector::add_neighbour(std::string_view token)
+/* Takes the words that a phrase is compared with. */
+void TextVector::add_in_order(std::string_view word, bool is_dropped)
 {
-	const uint32_t key = token_key(token);
-	if (previous_key_ != 0 && !(follows_ideograph_ && is_lone_ideograph(token)))
-		pairs_.push_back(postings::pair_key(previous_key_, key));
+	const std::string spelling = is_dropped ? spelling_of_dropped(*options_, word) : "";
+	if (is_dropped)
+		words_.add_token(spelling, 0);
+	if (use_of_pairs_ == Pairs::kOmitted)
+		return;
+	const uint32_t key = token_key(is_dropped ? spelling : word);
+	add_pair(word_pairs_.advance(word, key, is_dropped), key);
+	if (is_dropped)
+		return;
+	if (!(follows_ideograph_ && is_lone_ideograph(word)))
+		add_pair(previous_key_, key);
+	previous_key_ = key;
+	follows_ideograph_ = is_lone_ideograph(word);
+}
+
+void TextVector::add_pair(uint32_t first, uint32_t second)
+{
+	if (first != 0)
+		pairs_.push_back(postings::pair_key(first, second));
 	if (pairs_.size() == 4 * postings::kPairKeys)
 		keep_distinct_pairs();
-	previous_key_ = key;
-	follows_ideograph_ = is_lone_ideograph(token);
 }
 
 void TextVector::keep_distinct_pairs() noexcept

@@ -15,15 +15,21 @@ namespace vecext::bm25 {
 
 using filter::is_shorter_or_less;
 
-/* Calls add(token) while it returns true. False if it stopped. `unstemmed` is as in filter::TokenVisitor. */
+/* Whether an index has the stopwords, and every word that leads to a stem. */
+inline bool indexes_all_words(const filter::TextOptions &options)
+{
+	return options.version >= 3;
+}
+
+/* Calls add(token) while it returns true. False if it stopped. The last two are as in filter::TokenVisitor. */
 template <class Add>
 bool for_each_token(const filter::TextOptions &options, std::string_view text, filter::TextSide side, Add add,
-					std::string_view *unstemmed = nullptr)
+					std::string_view *unstemmed = nullptr, bool *is_dropped = nullptr)
 {
 	if (has_ascii_words(options, text))
 		return for_each_ascii_word(text, add);
 	const auto stops = [](void *context, std::string_view token) { return !(*static_cast<Add *>(context))(token); };
-	return !filter::visit_tokens(options, text, side, {stops, &add, nullptr, unstemmed});
+	return !filter::visit_tokens(options, text, side, {stops, &add, nullptr, unstemmed, is_dropped});
 }
 
 inline std::string_view copy_to(Arena arena, std::string_view text)

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "core/bm25/tokens.h"
 #include "core/bm25/written_words.h"
 #include "core/embed/words.h"
 #include "core/stemmer/stemmer.h"
@@ -66,8 +67,10 @@ size_t Typos::allowed_in(std::string_view word) noexcept
 }
 
 Typos::Typos(std::string_view word, std::string_view token, const filter::TextOptions &options) noexcept
-	: word_(word), token_(token), stemmer_(options.tokenizer == filter::Tokenizer::kPrefix ? nullptr : options.stemmer),
-	  characters_(word), edits_(allowed_in(word))
+	: word_(word), token_(token),
+	  has_stems_(options.stemmer != nullptr && options.tokenizer != filter::Tokenizer::kPrefix),
+	  stemmer_(has_stems_ && !indexes_all_words(options) ? options.stemmer : nullptr), characters_(word),
+	  edits_(allowed_in(word))
 {
 	for (size_t byte = 0; byte < std::size(is_foreign_); byte++)
 		is_foreign_[byte] = (byte & 0xc0) != 0x80 ? 1 : 0;
@@ -96,7 +99,7 @@ postings::WordFilter Typos::filter() const noexcept
 	const auto accept_inflected = [](const void *typos, std::string_view word) {
 		return static_cast<const Typos *>(typos)->is_near(word);
 	};
-	return {inflections.substr(1), accept, this, stemmer_ != nullptr ? inflections : "", accept_inflected};
+	return {inflections.substr(1), accept, this, has_stems_ ? inflections : "", accept_inflected};
 }
 
 /* With the second character in front, the first two were swapped, or the first was one too many. */
@@ -162,7 +165,7 @@ bool Typos::accepts_token(std::string_view token) const noexcept
 	}
 }
 
-/* An index lists no word that differs from its stem only in the last byte, such as "simple" or "happy". If that byte
+/* Before version 3 of the tokenizer, an index lists no word that differs from its stem only in the last byte, such as "simple" or "happy". If that byte
  * helps, it is among the last ones that were typed. */
 bool Typos::has_near_form(std::string_view stem) const
 {

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <unicode/uchar.h>
+
 #include "core/bm25/written_words.h"
 #include "core/embed/words.h"
 #include "core/filter/letters.h"
@@ -66,6 +68,12 @@ bool skip_joint(char before, std::string_view *text)
 		text->remove_prefix(1);
 		return true;
 	}
+	/* As in 40°C, 3×4 and 5′10. */
+	const auto is_symbol = [](char32_t c) {
+		return c >= 0x80 && ((U_GET_GC_MASK(static_cast<UChar32>(c)) & U_GC_S_MASK) != 0 || is_among(U"′″·", c));
+	};
+	if (is_digit(before) && skip_character(text, is_symbol))
+		return true;
 	const std::string_view joint = take_characters(text, [](char32_t c) { return is_among(U".-_@/:+=#~\\&%?‐‑", c); });
 	return !joint.empty() && joint.find("..") == std::string_view::npos && joint.find("--") == std::string_view::npos;
 }

@@ -73,7 +73,7 @@ bool demands_a_token(const Condition &condition)
 		return std::ranges::any_of(condition.parts(), demands_a_token);
 	if (condition.kind == Condition::kAny)
 		return std::ranges::all_of(condition.parts(), demands_a_token);
-	return condition.kind != Condition::kNot && condition.kind != Condition::kText;
+	return condition.kind != Condition::kNot && !condition.is_as_written();
 }
 
 /* The last word of a prefix is unfinished, so it is no stopword and has no stem. */
@@ -103,9 +103,12 @@ struct Unfinished {
 		size_t characters = 0;
 		for (std::string_view rest = word; !rest.empty(); characters++)
 			take_character(rest);
+		std::string accented(source); /* from version 2 on, stopwords are known before folding */
+		filter::normalize_word(options, &accented);
 		may_be_dropped =
-			has_spaced_word(word) && (characters < options.min_length || begins_a_stopword(options, word) ||
-									  (follows_apostrophe() && begins_a_stopword(options, "'" + word)));
+			has_spaced_word(word) &&
+			(characters < options.min_length || begins_a_stopword(options, word) ||
+			 begins_a_stopword(options, accented) || (follows_apostrophe() && begins_a_stopword(options, "'" + word)));
 	}
 
 	bool follows_apostrophe() const { return filter::final_apostrophe(before) > 0; }
@@ -120,7 +123,9 @@ public:
 	Status build();
 	/* Whether something that is not excluded needs a token, and whether something has lost a stopword. */
 	bool needs_a_token = false, lost_a_word = false;
-	bool corrects_to_stopwords = false, corrected_to_stopword = false;
+	/* Whether it may ask for stopwords that have no token beside them, and whether it did. */
+	bool takes_stopwords = true, took_stopwords = false;
+	bool corrects_to_stopwords = false;
 
 private:
 	Status check_limits() const;
@@ -135,7 +140,8 @@ private:
 	void add_implied_phrase(std::string_view text, Conditions &group);
 	void add_prefix(const Item &item, Conditions &group);
 	void add_completions(const Item &item, const Unfinished &last, Conditions &any);
-	void add_text(std::string_view text, Conditions &group);
+	void add_text(std::string_view text, Conditions &group, Condition::Kind kind = Condition::kText);
+	void add_tokenless(std::string_view text, Conditions &group, Condition::Kind kind = Condition::kText);
 	void add_variants(std::string_view token, std::span<const Condition> variants);
 	bool loses_something(std::string_view text) const;
 	bool has_mistyped_word(std::string_view text);
@@ -173,18 +179,21 @@ Status WebQuery::parse(std::string_view text)
 	Builder builder(*this);
 	const Status status = builder.build();
 	has_only_stopwords_ = !builder.needs_a_token && builder.lost_a_word;
-	return status;
+	return status.is_ok() && builder.took_stopwords ? build() : status;
 }
 
-/* A guess at a mistyped stopword is not worth reading all texts. */
+/* Without a required token, a guess at a mistyped stopword would match most texts. An index that lacks the stopwords would
+ * have to read them all, so there none is asked for. */
 Status WebQuery::build()
 {
 	Builder builder(*this);
 	builder.corrects_to_stopwords = options_.all_words;
 	const Status status = builder.build();
-	if (!status.is_ok() || !builder.corrected_to_stopword || demands_a_token(*match_))
+	if (!status.is_ok() || !builder.took_stopwords || (match_ != nullptr && demands_a_token(*match_)))
 		return status;
-	return Builder(*this).build();
+	Builder again(*this);
+	again.takes_stopwords = indexes_all_words(*tokens_);
+	return again.build();
 }
 
 /* A group is one item, or several with OR between them. */
@@ -289,8 +298,8 @@ void WebQuery::Builder::add_unquoted(const Item &item, Conditions &parts)
 	}
 }
 
-/* Among other alternatives, hyphenated words are only words. A compound of stopwords cannot be an alternative, or the
- * index would be of no use. */
+/* Among other alternatives, hyphenated words are only words. A compound of stopwords is no alternative to other
+ * words, like any stopword. */
 void WebQuery::Builder::add_compound(const Item &item, std::string_view text, Conditions &parts)
 {
 	const bool has_token = !for_each_token(tokens_, text, TextSide::kQuery, [](std::string_view) { return false; });
@@ -338,7 +347,7 @@ void WebQuery::Builder::add_stopwords(std::string_view text, Conditions &parts)
 		return;
 	lost_a_word = true;
 	if (query_.has_only_stopwords_)
-		add_text(text, parts);
+		add_tokenless(text, parts);
 }
 
 /* A mistyped stopword must not make all results vanish. Beside other words, the texts are asked for it. */
@@ -350,10 +359,8 @@ void WebQuery::Builder::add_corrections(const Item &item, const OpenWord &word, 
 	add_variants(word.token, word.variants);
 	if (!word.is_indexed && corrects_to_stopwords && !item.follows_or && !item.precedes_or)
 		for (const std::string_view stopword : stopwords_in(tokens_))
-			if (word.typos->is_near(stopword)) {
-				add_text(stopword, any);
-				corrected_to_stopword = true;
-			}
+			if (word.typos->is_near(stopword))
+				add_tokenless(stopword, any);
 	add_joined(Condition::kAny, any, parts);
 }
 
@@ -379,8 +386,11 @@ void WebQuery::Builder::add_phrase(std::string_view text, Conditions &group)
 	else if (tokens.size() != 2 || all.empty())
 		all.push_back({.kind = Condition::kPhrase, .first = tokens.begin(), .count = tokens.size()});
 	patterns_ += is_phrase ? 1 : 0;
-	if (needs_text)
-		add_text(text.substr(0, text.find_last_not_of('*') + 1), all);
+	const std::string_view starless = text.substr(0, text.find_last_not_of('*') + 1);
+	if (needs_text && tokens.empty())
+		add_tokenless(starless, all);
+	else if (needs_text)
+		add_text(starless, all);
 	add_joined(Condition::kAll, all, group);
 }
 
@@ -408,7 +418,7 @@ bool WebQuery::Builder::loses_something(std::string_view text) const
 	return loses;
 }
 
-/* A word that may become a stopword cannot be demanded of the index. Beside other words it is optional. */
+/* Beside other words, a word that may become a stopword is optional, as it will be once it is finished. */
 void WebQuery::Builder::add_prefix(const Item &item, Conditions &group)
 {
 	const std::string_view text = item.text.substr(0, item.text.find_last_not_of('*') + 1);
@@ -429,18 +439,14 @@ void WebQuery::Builder::add_prefix(const Item &item, Conditions &group)
 	const char *start = item.is_quoted ? text.data() : start_of_compound(tokens_, text, last.source.data());
 	const bool has_neighbours =
 		start < last.source.data() && tokens_.tokenizer != filter::Tokenizer::kPrefix && has_spaced_word(last.word);
-	const std::string_view as_written = item.text.substr((has_neighbours ? start : last.source.data()) - text.data());
 	const bool is_alternative = !query_.options_.all_words || item.follows_or || item.precedes_or;
-	if (is_weak && all.empty() && (query_.has_only_stopwords_ || item.is_quoted)) {
-		if (has_neighbours)
-			any.clear();
-		add_text(as_written, any);
-		return add_joined(Condition::kAny, any, group);
-	}
-	if (!is_weak || (all.empty() && is_alternative))
+	const bool stands_alone = is_weak && all.empty() && (query_.has_only_stopwords_ || item.is_quoted);
+	if (stands_alone)
+		add_tokenless(any[0].word, any, Condition::kStopPrefix);
+	if (!is_weak || stands_alone || (all.empty() && is_alternative))
 		add_joined(Condition::kAny, any, all);
 	if (has_neighbours && !all.empty())
-		add_text(as_written, all);
+		add_text(item.text.substr(start - text.data()), all);
 	add_joined(Condition::kAll, all, group);
 }
 
@@ -463,12 +469,19 @@ void WebQuery::Builder::add_completions(const Item &item, const Unfinished &last
 	}
 }
 
-void WebQuery::Builder::add_text(std::string_view text, Conditions &group)
+void WebQuery::Builder::add_text(std::string_view text, Conditions &group, Condition::Kind kind)
 {
 	if (texts_ == kMaxQueryTexts)
 		return;
 	texts_++;
-	group.push_back({.kind = Condition::kText, .word = text});
+	group.push_back({.kind = kind, .word = text});
+}
+
+void WebQuery::Builder::add_tokenless(std::string_view text, Conditions &group, Condition::Kind kind)
+{
+	took_stopwords = true;
+	if (takes_stopwords)
+		add_text(text, group, kind);
 }
 
 void WebQuery::Builder::add_variants(std::string_view token, std::span<const Condition> variants)

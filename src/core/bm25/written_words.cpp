@@ -67,4 +67,12 @@ std::span<WrittenWord> written_words(const filter::TextOptions &options, std::st
 	return {words.begin(), words.size()};
 }
 
+TextWords words_of_text(const filter::TextOptions &options, std::string_view text, Arena arena)
+{
+	const std::string_view starless = text.substr(0, text.find_last_not_of('*') + 1);
+	const std::span<WrittenWord> all = written_words(options, starless, kMostTextWords + 1, arena);
+	const bool is_cut = all.size() > kMostTextWords;
+	return {is_cut ? all.first(kMostTextWords) : all, !is_cut && starless.size() < text.size()};
+}
+
 } /* namespace vecext::bm25 */

@@ -24,6 +24,11 @@ inline bool is_digit(char c)
 /* Whether a word's joint belongs to a number or a name, as in 5.1 and size_max. */
 bool has_telling_joint(const filter::TextOptions &options, const WrittenWord &word) noexcept;
 
+inline bool is_article(std::string_view word)
+{
+	return word == "a" || word == "an" || word == "the";
+}
+
 /* Lower case gives a sigma its final form, although the word goes on. */
 std::string as_prefix(std::string_view word);
 
@@ -54,5 +59,13 @@ void for_each_written_word(const filter::TextOptions &options, std::string_view 
 /* The first words, in the arena and the text. Only telling joints are kept. */
 std::span<WrittenWord> written_words(const filter::TextOptions &options, std::string_view text, uint32_t most,
 									 Arena arena);
+
+struct TextWords {
+	std::span<WrittenWord> words;
+	bool ends_with_prefix;
+};
+
+/* Those that a condition of the kind kText asks for. */
+TextWords words_of_text(const filter::TextOptions &options, std::string_view text, Arena arena);
 
 } /* namespace vecext::bm25 */

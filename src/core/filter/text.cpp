@@ -82,7 +82,7 @@ public:
 		token_.assign(word);
 		normalize_word(options_, &token_);
 		keep_unstemmed();
-		return visit_dropped(token_);
+		return visit_stopword();
 	}
 
 private:
@@ -92,7 +92,7 @@ private:
 		normalize_word(options_, &token_);
 		keep_unstemmed();
 		if (is_stopword(token_))
-			return visit_dropped(token_);
+			return visit_stopword();
 		std::string unaccented;
 		if (options_.stemmer && options_.ascii_folding && side_ != TextSide::kQuery && !is_ascii(token_)) {
 			unaccented = token_;
@@ -103,6 +103,13 @@ private:
 		}
 		stem_and_fold(&token_);
 		return visit_stem(token_) || (!unaccented.empty() && unaccented != token_ && visit_stem(unaccented));
+	}
+
+	bool visit_stopword()
+	{
+		if (options_.ascii_folding && visitor_.is_dropped != nullptr)
+			fold_to_ascii(&token_);
+		return !token_.empty() && visit_dropped(token_);
 	}
 
 	void keep_unstemmed()

@@ -60,6 +60,11 @@ public:
 		sort_lists(pages);
 		SegmentWriter &writer = SegmentWriter::create(arena_, pages, number);
 		VocabularyWriter *vocabulary = words_.entries().empty() ? nullptr : &writer.begin_vocabulary(arena_);
+		/* No older version can open an index that has stopwords, so it may use a newer layout. */
+		if (std::ranges::any_of(words_.entries(), [this](const WordSet::Entry &entry) {
+				return words_.spelling(entry).starts_with(kStopwordMark);
+			}))
+			writer.allow_bare_runs();
 		for (const Document &document : documents_)
 			writer.add_row({document.block, document.bits});
 		for (const OpenList &list : lists_) {

@@ -17,7 +17,7 @@ inline bool check_list(Source &source, const Subtree &leaf, const DictionaryPage
 {
 	if (list->key < leaf.first || list->key >= leaf.end || (list != page.begin() && list[-1].id() >= list->id()))
 		return source.corrupt(leaf.block, "the keys of the dictionary are out of order");
-	if (list->sign > Sign::kUnbounded || list->layout > Layout::kColumn || list->documents == 0 ||
+	if (list->sign > Sign::kUnbounded || list->layout > Layout::kBareRuns || list->documents == 0 ||
 		list->documents > source.segment().documents || !std::isfinite(list->greatest) || list->greatest <= 0)
 		return source.corrupt(leaf.block, "an entry of the dictionary is invalid");
 	return true;

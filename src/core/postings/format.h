@@ -28,7 +28,9 @@ inline uint32_t regions_of(const Segment &segment)
 enum class Sign : uint8_t { kPositive, kNegative, kUnbounded };
 inline constexpr uint32_t kSigns = 3;
 
-enum class Layout : uint8_t { kRuns, kColumn };
+/* Bare runs store no codes, because all their values are 1. */
+enum class Layout : uint8_t { kRuns, kColumn, kBareRuns };
+inline constexpr uint8_t kBareCode = 128;
 
 /* Orders the lists of a dictionary. */
 inline uint64_t list_id(uint32_t key, Sign sign)
@@ -78,15 +80,15 @@ struct RunPageHeader {
 	uint32_t size; /* includes this header */
 };
 
-/* Followed by `count` places of 16 bits, `count` codes, and padding to an even size. */
+/* Followed by `count` places of 16 bits, `count` codes unless it is bare, and padding to an even size. */
 struct RunHeader {
 	uint16_t region;
 	uint16_t count;
 };
 
-constexpr uint32_t run_bytes(uint32_t count)
+constexpr uint32_t run_bytes(uint32_t count, Layout layout)
 {
-	return sizeof(RunHeader) + 3 * count + count % 2;
+	return sizeof(RunHeader) + 2 * count + (layout == Layout::kBareRuns ? 0 : count + count % 2);
 }
 
 /* Followed by the words and then by the codes. */

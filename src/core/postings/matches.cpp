@@ -74,6 +74,7 @@ private:
 		case Condition::kPhrase:
 			return !keeps(doubt) || add_all(condition.parts(), doubt, bits);
 		case Condition::kText:
+		case Condition::kStopPrefix:
 			if (keeps(doubt))
 				std::fill_n(bits, words_, kAllBits);
 			return true;
@@ -181,8 +182,8 @@ struct ShareEstimate {
 	{
 		if (!ok)
 			return 0;
-		if (condition.kind == Condition::kPrefix || condition.kind == Condition::kText)
-			return condition.kind == Condition::kText ? 1 : of_prefix(condition.word);
+		if (condition.kind == Condition::kPrefix || condition.is_as_written())
+			return condition.is_as_written() ? 1 : of_prefix(condition.word);
 		if (condition.kind == Condition::kKey || condition.kind == Condition::kToken)
 			return of_keys(&condition.key, 1);
 		double all = 1, none = 1, least = 1;
@@ -269,7 +270,7 @@ Verdict judge(const Condition &condition, VectorView document, std::string_view 
 	if (has_key || condition.kind == Condition::kPrefix)
 		return condition.kind == Condition::kKey ? Verdict::kYes : judge_word(condition, words);
 	const bool needs_all = condition.kind == Condition::kAll || condition.kind == Condition::kPhrase;
-	bool has_doubt = condition.kind == Condition::kPhrase || condition.kind == Condition::kText;
+	bool has_doubt = condition.kind == Condition::kPhrase || condition.is_as_written();
 	for (const Condition &part : condition.parts()) {
 		const Verdict verdict = judge(part, document, words);
 		if (verdict == (needs_all ? Verdict::kNo : Verdict::kYes))

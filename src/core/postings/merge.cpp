@@ -207,6 +207,8 @@ Result<Segment> merge_segments(Arena arena, std::span<const MergeInput> inputs, 
 		return input.segment.terms == 0 || input.segment.has_vocabulary();
 	};
 	VocabularyWriter *vocabulary = std::ranges::all_of(inputs, has_words) ? &writer.begin_vocabulary(arena) : nullptr;
+	if (std::ranges::any_of(inputs, &Segment::has_bare_runs, &MergeInput::segment))
+		writer.allow_bare_runs();
 	auto *cursors = arena.allocate<MergeCursor>(inputs.size());
 	for (size_t i = 0; i < inputs.size(); i++)
 		if (!(new (cursors + i) MergeCursor(inputs[i], status))->open(arena, writer))

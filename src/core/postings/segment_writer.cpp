@@ -49,7 +49,8 @@ VocabularyWriter &SegmentWriter::begin_vocabulary(Arena arena)
 void SegmentWriter::begin_list(uint32_t key, Sign sign, float greatest, double expected)
 {
 	const bool is_dense = expected >= std::max(kColumnShare * segment_.documents, kLeastColumnPostings);
-	list_ = {key, 0, kNoBlock, 0, sign, is_dense ? Layout::kColumn : Layout::kRuns, greatest};
+	const Layout runs = allows_bare_runs_ && greatest == 1 && key >= kLengthKeys ? Layout::kBareRuns : Layout::kRuns;
+	list_ = {key, 0, kNoBlock, 0, sign, is_dense ? Layout::kColumn : runs, greatest};
 }
 
 void SegmentWriter::end_list()
@@ -101,22 +102,24 @@ void SegmentWriter::flush_region()
 
 void SegmentWriter::append_runs()
 {
+	const size_t code_bytes = list_.layout == Layout::kBareRuns ? 0 : 1;
 	for (uint32_t done = 0; done < buffered_;) {
-		if (run_size_ + run_bytes(1) > kPageBytes)
+		if (run_size_ + run_bytes(1, list_.layout) > kPageBytes)
 			write_run_page(pages_->allocate());
 		if (list_.block == kNoBlock) {
 			list_.block = run_block_;
 			list_.offset = static_cast<uint16_t>(run_size_);
 		}
 		/* The free space is even, so the padding always fits. */
-		const size_t count = std::min<size_t>(buffered_ - done, (kPageBytes - run_size_ - sizeof(RunHeader)) / 3);
+		const size_t count = std::min<size_t>(buffered_ - done, (kPageBytes - run_size_ - sizeof(RunHeader)) /
+																	(sizeof(uint16_t) + code_bytes));
 		const RunHeader header = {static_cast<uint16_t>(region_), static_cast<uint16_t>(count)};
 		uint8_t *run = run_page_ + run_size_;
-		run_size_ += run_bytes(header.count);
+		run_size_ += run_bytes(header.count, list_.layout);
 		run_page_[run_size_ - 1] = 0;
 		memcpy(run, &header, sizeof header);
 		memcpy(run + sizeof header, places_ + done, count * sizeof(uint16_t));
-		memcpy(run + sizeof header + count * sizeof(uint16_t), codes_ + done, count);
+		memcpy(run + sizeof header + count * sizeof(uint16_t), codes_ + done, count * code_bytes);
 		done += header.count;
 	}
 }

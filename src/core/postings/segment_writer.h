@@ -29,6 +29,7 @@ public:
 		segment.postings += list.documents;
 		segment.columns += list.layout == Layout::kColumn ? 1 : 0;
 		segment.flags |= list.sign == Sign::kUnbounded ? Segment::kExtremeNorms : 0;
+		segment.flags |= list.layout == Layout::kBareRuns ? Segment::kBareRuns : 0;
 	}
 
 private:
@@ -45,6 +46,9 @@ public:
 
 	/* Call it before the first list, and add the spellings after the last. */
 	VocabularyWriter &begin_vocabulary(Arena arena);
+
+	/* Only for texts. Versions before 0.4.0 cannot read the result. */
+	void allow_bare_runs() { allows_bare_runs_ = true; }
 
 	/* The expected number of documents chooses the layout. A list that stays empty is left out. */
 	void begin_list(uint32_t key, Sign sign, float greatest, double expected);
@@ -95,6 +99,7 @@ private:
 	VocabularyWriter *vocabulary_ = nullptr;
 	Block link_ = kNoBlock; /* to the vocabulary, while the pages are written that may be the dictionary's root */
 	uint64_t tokens_ = 0;
+	bool allows_bare_runs_ = false;
 	ArenaVector<Child> row_leaves_, dictionary_leaves_;
 	uint8_t row_page_[kPageBytes];
 	DictionaryPage dictionary_page_;

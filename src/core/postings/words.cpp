@@ -96,11 +96,12 @@ void WordSet::add_token(std::string_view token, uint64_t count)
 	add({bytes, sizeof bytes}, count);
 }
 
-bool WordSet::add_inflection(std::string_view word, std::string_view stem)
+bool WordSet::add_inflection(std::string_view word, std::string_view stem, bool for_typos)
 {
 	const size_t shared = std::ranges::mismatch(word, stem).in1 - word.begin(), before = entries_.size();
+	const bool is_needed = for_typos ? word != stem : shared + 1 < word.size();
 	stem.remove_prefix(shared);
-	if (shared + 1 >= word.size() || word.size() + stem.size() + kInflectionOverhead > kWholeWordBytes)
+	if (!is_needed || word.size() + stem.size() + kInflectionOverhead > kWholeWordBytes)
 		return false;
 	char bytes[kWholeWordBytes] = {kInflectionMark};
 	char *end = std::ranges::copy(word, bytes + 1).out;

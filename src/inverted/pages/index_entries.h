@@ -1,7 +1,7 @@
 /*
  * index_entries.h: the entries that a row has in an index.
  *
- * An array of texts has one for each element with a token, or one empty entry if there is none.
+ * An array of texts has one for each element with a key, or one empty entry if there is none.
  * Every other value has exactly one, and so has an array of weighted fields.
  */
 #pragma once

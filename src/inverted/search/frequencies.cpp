@@ -70,8 +70,10 @@ private:
 		for (PendingRow row = {}; reader.next(&row);) {
 			if (!row.entry.has_elements() || (plan_.dead == DeadEntries::kTested && !plan_.table->sees(row.entry)))
 				continue;
-			totals_.documents++;
 			const PendingEntry entry = {row.entry, is_text(meta_.kind()) ? postings::length_of(row.vector) : 0};
+			if (is_text(meta_.kind()) && entry.length == 0)
+				continue;
+			totals_.documents++;
 			totals_.tokens += entry.length;
 			note_pending(keys_.size(), entry);
 			plan_.terms->for_each_common(row.vector, [&](uint32, uint32 term) {
@@ -97,6 +99,23 @@ private:
 			reader_, segment, [this](postings::RowEntry entry) { return !plan_.table->sees(entry); }, rows);
 	}
 
+	/* A text of only stopwords has keys but no length, and does not count. Every other has the first digit of one. */
+	Status count_documents(const Segment &segment, const OmittedRows &omitted)
+	{
+		constexpr uint32 kFirstDigit = 0;
+		const uint64 with_keys = segment.documents - segment.nulls - segment.empties;
+		uint64_t counted = is_text(meta_.kind()) ? 0 : with_keys;
+		if (is_text(meta_.kind()))
+			if (Status status = postings::add_document_frequencies(reader_, segment, &kFirstDigit, 1, &counted);
+				!status.is_ok())
+				return status;
+		if (counted != with_keys && omitted.totals.documents > 0)
+			return postings::add_frequencies_without(reader_, segment, {&kFirstDigit, 1}, omitted.set,
+													 &totals_.documents);
+		totals_.documents += counted - omitted.totals.documents;
+		return Status::ok();
+	}
+
 	Status count_segment(uint64 i)
 	{
 		const Segment &segment = meta_.segments.entries[i];
@@ -105,7 +124,8 @@ private:
 		Status status = postings::add_document_frequencies(reader_, segment, keys_.data(), keys_.size(), stored_[i]);
 		if (status.is_ok())
 			status = find_omitted(segment, &omitted);
-		totals_.documents += segment.documents - segment.nulls - segment.empties - omitted.totals.documents;
+		if (status.is_ok())
+			status = count_documents(segment, omitted);
 		totals_.tokens += is_text(meta_.kind()) ? segment.tokens - omitted.totals.tokens : 0;
 		if (status.is_ok() && omitted.totals.documents > 0)
 			return postings::add_frequencies_without(reader_, segment, keys_, omitted.set, frequencies_);

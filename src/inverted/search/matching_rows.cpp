@@ -119,12 +119,18 @@ struct VisiblePages {
 
 const postings::Condition *overlap_condition(Relation index, const bm25::TextQuery &query)
 {
-	if (!fits_query(index, query) || (query.match != nullptr && !bm25::needs_tokens(*query.match)))
+	if (!fits_query(index, query))
 		return nullptr;
 	const Arena arena = pg::context_arena(CurrentMemoryContext);
-	const bool uses_pairs = query.match != nullptr && read_meta(index).has_pairs();
-	return new (arena.allocate<postings::Condition>(1))
-		postings::Condition(uses_pairs ? bm25::with_pairs(*query.match, arena) : bm25::condition_of(query, arena));
+	auto *condition =
+		new (arena.allocate<postings::Condition>(1)) postings::Condition(bm25::condition_of(query, arena));
+	if (query.match == nullptr)
+		return condition;
+	const filter::TextOptions &tokens = types::token_options(query.parameters);
+	const bm25::Pairs pairs = read_meta(index).has_pairs() ? bm25::Pairs::kStored : bm25::Pairs::kOmitted;
+	types::run_in_core(
+		[&] { *condition = bm25::for_index(*query.match, tokens, pairs, pg::throwing_arena(CurrentMemoryContext)); });
+	return condition;
 }
 
 const postings::Condition *overlap_condition(Relation index, Datum operand)

@@ -14,7 +14,7 @@ extern "C" {
 
 namespace vecext::inverted {
 
-/* Null if the index cannot tell, because it has other tokens, lacks the stopwords or may have other dimensions. Below, null stands
+/* Null if the index cannot tell, because it has other tokens or may have other dimensions. Below, null stands
  * for all rows, of which none is certain. */
 const postings::Condition *overlap_condition(Relation index, Datum operand);
 const postings::Condition *overlap_condition(Relation index, const bm25::TextQuery &query);
