@@ -46,3 +46,17 @@ ALTER OPERATOR FAMILY text_array_bm25_ops USING inverted ADD
 	OPERATOR 2 @@ (varchar[], textquery),
 	FUNCTION 1 (text[], text[]) inverted_text_array_traits(internal),
 	FUNCTION 2 (text[], text[]) inverted_text_options(internal);
+
+CREATE FUNCTION payload_strings(payload jsonb, path text) RETURNS text[]
+	AS 'MODULE_PATHNAME', 'vecext_payload_strings' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 20;
+COMMENT ON FUNCTION payload_strings(jsonb, text) IS 'the strings at a path';
+
+-- An index on payload_text or payload_texts has joined the strings, but a phrase must lie within one. So vecextd asks
+-- such an index for textquery_for_joined(query), and tests its rows with textquery_matches_strings.
+CREATE FUNCTION payload_strings(payload jsonb, path text, nested text) RETURNS text[]
+	AS 'MODULE_PATHNAME', 'vecext_payload_strings' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 20;
+COMMENT ON FUNCTION payload_strings(jsonb, text, text) IS 'the strings at a path, with a NULL after those of each object of an array';
+CREATE FUNCTION textquery_for_joined(textquery) RETURNS textquery
+	AS 'MODULE_PATHNAME', 'vecext_textquery_for_joined' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE;
+CREATE FUNCTION textquery_matches_strings(text[], textquery) RETURNS boolean
+	AS 'MODULE_PATHNAME', 'vecext_text_strings_overlap' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 200;

@@ -20,7 +20,8 @@ extern "C" {
 
 namespace vecext::types {
 
-enum class TextForm : uint8 { kText, kArray };
+/* With kStrings, the elements of an array are the fields of a document, and a NULL begins the next document. */
+enum class TextForm : uint8 { kText, kArray, kStrings };
 
 /* Raises an error if the parameters (UTF-8) are invalid. The result lasts at least as long as the
  * current memory context. */
@@ -72,11 +73,11 @@ void read_documents(Datum datum, TextForm form, const bm25::FieldWeights &weight
 	for (size_t field = 0; array_iterate(elements, &element, &is_null); field++) {
 		if (!is_null)
 			add(utf8_of(DatumGetTextPP(element)), weights.of(field));
-		if (!is_null && weights.count == 0)
+		if (form == TextForm::kStrings ? is_null : !is_null && weights.count == 0)
 			end();
 	}
 	array_free_iterator(elements);
-	if (weights.count > 0)
+	if (form == TextForm::kStrings || weights.count > 0)
 		end();
 }
 

@@ -42,16 +42,15 @@ KeptRanker empty_ranker(MemoryContext parent)
 	return {AllocSetContextCreate(parent, "text query", ALLOCSET_SMALL_SIZES), 0, nullptr};
 }
 
-/* Of the second argument. */
-TextRanker &ranker_of_call(FunctionCallInfo fcinfo)
+TextRanker &ranker_of_call(FunctionCallInfo fcinfo, int argument = 1)
 {
 	FmgrInfo *function = fcinfo->flinfo;
 	if (function->fn_extra == nullptr)
 		function->fn_extra =
 			new (MemoryContextAlloc(function->fn_mcxt, sizeof(KeptRanker))) KeptRanker(empty_ranker(function->fn_mcxt));
 	auto *kept = static_cast<KeptRanker *>(function->fn_extra);
-	if (!kept->has(PG_GETARG_DATUM(1)))
-		kept->keep(PG_GETARG_DATUM(1));
+	if (!kept->has(PG_GETARG_DATUM(argument)))
+		kept->keep(PG_GETARG_DATUM(argument));
 	return *kept->ranker;
 }
 
@@ -118,6 +117,21 @@ VECEXT_FUNCTION(vecext_text_overlaps)
 VECEXT_FUNCTION(vecext_text_array_overlaps)
 {
 	PG_RETURN_BOOL(ranker_of_call(fcinfo).matches(PG_GETARG_DATUM(0), TextForm::kArray));
+}
+
+VECEXT_FUNCTION(vecext_text_strings_overlap)
+{
+	PG_RETURN_BOOL(ranker_of_call(fcinfo).matches(PG_GETARG_DATUM(0), TextForm::kStrings));
+}
+
+/* textquery_for_joined(query) */
+VECEXT_FUNCTION(vecext_textquery_for_joined)
+{
+	bm25::TextQuery query = ranker_of_call(fcinfo, 0).query();
+	if (query.match != nullptr)
+		run_in_core(
+			[&] { query.match = bm25::for_joined_strings(*query.match, pg::throwing_arena(CurrentMemoryContext)); });
+	return query.match != nullptr ? textquery_datum(query) : PG_GETARG_DATUM(0);
 }
 
 VECEXT_FUNCTION(vecext_text_corpus_accum)

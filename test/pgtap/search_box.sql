@@ -147,6 +147,13 @@ SELECT matches(plan_of(format('SELECT count(*) FROM line WHERE body @@ ask(%L, %
 FROM (VALUES ('line_3', 'th*', 180, 0), ('line_3', 'be to', 181, 0), ('line_3', 'dog OR "to be"', 181, 91),
 	('line_1', 'th*', 90, 0), ('line_1', 'be to', 0, 0), ('line_1', 'dog OR "to be"', 90, 0)) cases (index, typed, matches, texts);
 
+-- A phrase lies within one string of a payload.
+SELECT is(ARRAY[textquery_matches_strings(payload_strings(payload, 'a[].b'), query),
+		textquery_matches_strings(payload_strings(payload, 'a[].b', 'a'), query), payload_text(payload, 'a[].b') @@ textquery_for_joined(query)],
+	found::boolean[], typed || ' in strings, in objects, and as a candidate')
+FROM to_jsonb('{"a": [{"b": ["dark red", 1, "wine\nglass"]}, 2, {}, {"b": "cork"}]}'::jsonb) AS payload, (VALUES ('"red wine"', '{f,f,t}'), ('"wine glass"', '{t,t,t}'),
+	('glass -"red wine"', '{t,t,t}'), ('glass -"dark red"', '{f,f,t}'), ('red cork', '{t,f,t}'), ('glass -cork', '{f,t,f}')) cases (typed, found), ask(typed) query;
+
 -- Fields of varchar
 CREATE TABLE post AS SELECT ('title ' || i)::varchar(20) AS title, 'body ' || i % 7 AS body FROM generate_series(1, 100) i;
 CREATE INDEX post_words ON post USING inverted ((ARRAY[title, body]) text_array_bm25_ops (weights = '[3, 1]'));

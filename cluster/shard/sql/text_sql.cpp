@@ -23,10 +23,17 @@ std::string texts_of_field(const std::string &payload, const std::string &path, 
 	return "payload_text(" + arguments + ")";
 }
 
+std::string strings_of_field(const std::string &path, const model::PayloadFieldSchema &schema)
+{
+	return "payload_strings(t.payload, " + postgres::path_literal(path) +
+		   (schema.nested ? ", " + postgres::path_literal(*schema.nested) : "") + ")";
+}
+
 struct TextSource {
 	std::string rows, texts, index;
 	std::string tokens; /* the parameters as a literal; empty if only the index knows them */
 	bool is_built;
+	std::string strings = {}; /* those that `texts` joins; empty if it joins none */
 };
 
 model::Error index_has_changed(const TextSearch &search)
@@ -43,8 +50,12 @@ TextSource own_source(const ShardSchema &schema, const std::string &table, const
 	if (search.query.websearch && index.key_version < kKeyVersion)
 		throw model::Error(model::ErrorKind::kUnavailable,
 						   "`websearch` needs the text index on `" + search.field + "`, which is still being built");
-	return {table, texts_of_field("t.payload", search.field, index.schema), table + "_" + index.suffix + kScoringIndex,
-			postgres::json_literal(token_parameters(index.schema)), index.key_version >= kKeyVersion};
+	return {table,
+			texts_of_field("t.payload", search.field, index.schema),
+			table + "_" + index.suffix + kScoringIndex,
+			postgres::json_literal(token_parameters(index.schema)),
+			index.key_version >= kKeyVersion,
+			strings_of_field(search.field, index.schema)};
 }
 
 TextSource attached_source(const ShardSchema &schema, const TextSearch &search)
@@ -62,6 +73,15 @@ std::string indexed_query(const model::TextQuery &query, const std::string &word
 		return "to_textquery(" + words_and_index + ", " + coefficients + ")";
 	return "websearch_to_textquery(" + words_and_index + (query.websearch->all_words ? ", true" : ", false") +
 		   (query.websearch->typos ? ", true, " : ", false, ") + coefficients + ")";
+}
+
+/* A phrase must not reach from one string into the next. */
+std::string match_condition(const TextSource &source, const model::TextQuery &typed, const std::string &query)
+{
+	if (!typed.websearch || source.strings.empty())
+		return source.texts + " @@ " + query;
+	return source.texts + " @@ textquery_for_joined(" + query + ") AND textquery_matches_strings(" + source.strings +
+		   ", " + query + ")";
 }
 
 } /* namespace */
@@ -101,7 +121,7 @@ SearchSql text_search_sql(const ShardSchema &schema, const std::string &table, c
 				source.rows + " AS t WHERE " +
 				(search.idf_corpus ? filter_sql(*search.idf_corpus, schema, parameters) : "true") +
 				" UNION ALL SELECT NULL) AS c (texts))";
-	return ranked_by("(" + source.texts + " <#> " + query + ")", source.texts + " @@ " + condition);
+	return ranked_by("(" + source.texts + " <#> " + query + ")", match_condition(source, search.query, condition));
 }
 
 } /* namespace vecext::shard */

@@ -1,4 +1,4 @@
--- Arrays of varchar in an index of texts.
+-- Arrays of varchar in an index of texts, and phrases within the strings of a payload.
 
 CREATE OR REPLACE FUNCTION textquery_negative_score(varchar[], textquery) RETURNS double precision
 	AS 'MODULE_PATHNAME', 'vecext_text_array_negative_bm25' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 200;
@@ -37,3 +37,15 @@ BEGIN
 		FUNCTION 1 (text[], text[]) inverted_text_array_traits(internal),
 		FUNCTION 2 (text[], text[]) inverted_text_options(internal);
 END $$;
+
+CREATE OR REPLACE FUNCTION payload_strings(payload jsonb, path text) RETURNS text[]
+	AS 'MODULE_PATHNAME', 'vecext_payload_strings' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 20;
+COMMENT ON FUNCTION payload_strings(jsonb, text) IS 'the strings at a path';
+
+CREATE OR REPLACE FUNCTION payload_strings(payload jsonb, path text, nested text) RETURNS text[]
+	AS 'MODULE_PATHNAME', 'vecext_payload_strings' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 20;
+COMMENT ON FUNCTION payload_strings(jsonb, text, text) IS 'the strings at a path, with a NULL after those of each object of an array';
+CREATE OR REPLACE FUNCTION textquery_for_joined(textquery) RETURNS textquery
+	AS 'MODULE_PATHNAME', 'vecext_textquery_for_joined' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE;
+CREATE OR REPLACE FUNCTION textquery_matches_strings(text[], textquery) RETURNS boolean
+	AS 'MODULE_PATHNAME', 'vecext_text_strings_overlap' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 200;

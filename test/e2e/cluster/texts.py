@@ -3,6 +3,7 @@
 Each peer reads its own replica, so comparing the peers compares these.
 """
 
+import json
 from typing import Any
 
 import pytest
@@ -89,6 +90,24 @@ def test_tokenizer_version_finds_chinese_japanese_korean_and_numbers(peers: list
     tap.same([schema[field]["params"].get("tokenizer_version", "none") for field in ("old", "new")], ["none", 2])
     refusal = peers[0].request("PUT", f"{path}/index", text_index("new", tokenizer_version=4))
     tap.same((refusal.status, "tokenizer_version: value 4" in refusal.error), (422, True), refusal)
+
+
+def test_a_phrase_lies_within_one_string(peers: list[Peer]) -> None:
+    path = "/collections/strings"
+    peers[0].put(path, {"vectors": {}, "shard_number": 2})
+    peers[0].put(f"{path}/index?wait=true", text_index("tags"))
+    peers[0].put(f"{path}/index?wait=true", text_index("notes[].tags", nested="notes"))
+    lists = (["dark red", "wine glass"], ["red\nwine", "glass"], ["red", "wine", "red wine"])
+    payloads = ({"tags": tags, "notes": [{"tags": "cork"}, {"tags": tags}]} for tags in lists)
+    points = [{"id": i, "vector": {}, "payload": payload} for i, payload in enumerate(payloads)]
+    peers[0].put(f"{path}/points?wait=true", {"points": points})
+    for field in ("tags", "notes[].tags"):
+        for typed, wanted in (('"red wine"', [1, 2]), ('glass -"red wine"', [0]), ("dark glass -cork", [0])):
+            request = {"query": {"text": {"query": typed, "websearch": {"all_words": True}}}, "using": field}
+            found = sorted(hit["id"] for hit in peers[1].post(f"{path}/points/query", request)["points"])
+            tap.same(found, wanted, request)
+        plan = json.dumps(peers[1].post(f"{path}/inspect/query", request))
+        tap.same("textquery_for_joined" in plan, True, plan)
 
 
 def test_websearch_reads_what_people_type_on_all_shards(peers: list[Peer]) -> None:
