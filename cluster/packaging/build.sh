@@ -34,7 +34,7 @@ chmod 755 "$tree/debian/rules"
 cp "$repo"/cluster/packaging/{vecextd.service,config.yaml,vecextd.8,vecext-migrate.1} "$tree/"
 cp "$repo"/cluster/packaging/{prometheus/vecextd.rules.yml,grafana/vecextd.json} "$tree/"
 # The manual keeps its folders, so that the links between its pages work.
-(cd "$repo" && cp --parents README.md docs/*.{md,png} docs/*/*.md docs/examples/*.{py,txt} "$tree/")
+(cd "$repo" && cp --parents README.md docs/*.{md,png} docs/*/*.md docs/pictures/*.svg docs/examples/*.{py,txt} "$tree/")
 cat >"$tree/debian/changelog" <<END
 vecext ($version-1.$system) unstable; urgency=medium
 
