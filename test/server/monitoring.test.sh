@@ -28,7 +28,7 @@ ok "the rules are valid" promtool check rules --lint-fatal "$rules"
 ok "alerts fire and stay quiet as they should" promtool test rules "$tests"
 is "$(sed -n 's/^ *- alertname: //p' "$tests" | sort -u)" "$alerts" "each alert has a case in which it fires"
 is "$(sed -n 's/^ *- {alertname: \(\w*\),.*/\1/p' "$tests" | sort -u)" "$alerts" "and one in which it does not"
-is "$(sed -n 's/^### //p' "$repo/docs/operations/monitoring.md" | sort)" "$alerts" "docs/operations/monitoring.md explains each"
+is "$(sed -n 's/^### //p' "$repo/docs/reference/alerts.md" | sort)" "$alerts" "docs/reference/alerts.md explains each"
 
 build_sidecar
 export PYTHONPATH=$repo/test/e2e/cluster:$repo/test/e2e/python PYTHONDONTWRITEBYTECODE=1

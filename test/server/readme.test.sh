@@ -1,45 +1,53 @@
 #!/usr/bin/env bash
-# readme.test.sh: the SQL that README.md and docs/ show runs as it stands there, over
-# the tables of test/server/readme where a page expects some. For $1 on the right of a
-# distance operator and for '[…]' there is a vector of the table.
+# readme.test.sh: the SQL of README.md and docs/ runs when a reader pastes it unchanged. That holds for each
+# page right after the README, and for all pages in one session. A block of text right after SQL is its output.
 . "$(dirname "$0")/../harness/tap.sh"
 
-server_start readme
-# runs DOCUMENT LEAST [TEMPLATE]: has at least so many statements, and they run, in a database of
-# their own. TEMPLATE is the database of an earlier page that this one continues.
-runs() {
-	local name database examples tables
-	name=$(basename "$1" .md)
-	examples=$tap_work/$name.sql tables=$repo/test/server/readme/$name.sql
-	database=$(tr 'A-Z-' 'a-z_' <<<"$name")
-	awk '/^```sql$/ { shown = 1; next } /^```$/ { shown = 0 } shown' "$repo/$1" |
-		sed -E "s/(<[-=#]>) (\\\$1|'\[…\]')/\1 (SELECT embedding FROM items LIMIT 1)/g; s/ <= \\\$2/ <= 2/" >"$examples"
-	[ "$name" != filters ] || sed -i 's/FROM items/FROM shops/' "$examples"
-	at_least "$(grep -c ';' "$examples")" "$2" "$1 has SQL"
-	createdb -T "${3:-template1}" "$database"
-	[ ! -e "$tables" ] || ok "with its tables" psql -Xq -d "$database" -v ON_ERROR_STOP=1 -f "$tables"
-	ok "which runs" psql -Xq -o /dev/null -d "$database" -v ON_ERROR_STOP=1 -f "$examples"
+# These need vecextd. The suites server_manual, cluster_sql and orms paste them.
+elsewhere='server/(storage|sql-writes|attached-tables)|operations/(security|shared-database)|cluster/(sql|orms)'
+mapfile -t pages < <(cd "$repo/docs" && grep -oE '[a-z/-]+\.md' README.md | xargs grep -sl '^```sql$' | grep -vE "^($elsewhere).md")
+at_least "${#pages[@]}" 25 "the manual has pages with SQL"
+
+examples() { awk '/^```sql$/ { shown = 1; next } /^```$/ { shown = 0 } shown' "$@"; }
+outputs() {
+	awk '/^```$/ { if (shown) printf "\f"; after_sql = in_sql; in_sql = shown = 0; next }
+		shown; /^```sql$/ { in_sql = 1 } /^```text$/ { shown = after_sql } /./ { after_sql = 0 }' "$@"
 }
-runs README.md 5
-runs docs/quickstart.md 7 readme
-runs docs/sql/ranking.md 12
+# pastes DATABASE FILE...: in one session.
+pastes() {
+	local printed output
+	printed=$(examples "${@:2}" | psql -Xq -d "$1" -v ON_ERROR_STOP=1 | sed 's/ *$//') || return 1
+	while IFS= read -r -d $'\f' output; do
+		[[ $printed == *"$output"* ]] || { echo "it does not print: $output"; return 1; }
+	done < <(outputs "${@:2}")
+}
+
+# large-tables.md has a table of its own with the name of the README's.
+apart=sql/large-tables.md
+server_start together
+together=()
+for page in "${pages[@]}"; do [ "$page" = $apart ] || together+=("$repo/docs/$page"); done
+ok "all pages run in one session" pastes postgres "$repo/README.md" "${together[@]}"
+sql "CREATE DATABASE apart"
+sql -d apart "CREATE EXTENSION vecext"
+ok "$apart runs" pastes apart "$repo/docs/$apart"
+server_stop together
+
+server_start readme
+createdb readme
+ok "README.md runs" pastes readme "$repo/README.md"
+for page in "${together[@]}"; do
+	database=$(sed -E 's|.*/docs/(sql/)?||; s|\.md$||; s|[/-]|_|g' <<<"$page")
+	createdb -T readme "$database"
+	ok "${page#"$repo/"} runs after it" pastes "$database" "$page"
+done
+
 reranked=$(sed -n '/^WITH candidates/,/;$/p' "$repo/docs/sql/ranking.md")
 is "$(sql -d ranking "$reranked" | head -n 1 | cut -d '|' -f 1)" 41 "late interaction ranks the best match first"
-runs docs/sql/filtered-search.md 24
-runs docs/sql/filters.md 6
-runs docs/sql/payload-indexes.md 9 filters
-runs docs/sql/hnsw.md 3
-runs docs/sql/recall.md 7
-runs docs/operations/memory.md 6
-runs docs/sql/multivectors.md 11
-runs docs/sql/sparse.md 17
-runs docs/sql/text-search.md 15
 hybrid=$(sed -n '/^WITH lexical/,/;$/p' "$repo/docs/sql/text-search.md")
 is "$(sql -d text_search "$hybrid" | cut -d '|' -f 1 | xargs)" "2 3 1" "the hybrid search ranks the best match first"
 is "$(sql -d text_search "SET enable_seqscan = off; EXPLAIN $hybrid" | grep -c 'Vector Search')" 2 "and can use both indexes"
-runs docs/sql/search-box.md 10
 is "$(sql -d search_box "$(sed -n '/^SELECT id FROM notes, /,/;/p' "$repo/docs/sql/search-box.md")" | xargs)" "3 2" "a synonym ranks second"
-runs docs/sql/search-page.md 12
 # page_query BEGINNING: that statement of the page.
 page_query() { awk -v start="$1" 'index($0, start) == 1 { shown = 1 } shown { print } /;$/ { shown = 0 }' "$repo/docs/sql/search-page.md"; }
 is "$(sql -d search_page "$(page_query 'SELECT id, title')")" \
@@ -47,16 +55,11 @@ is "$(sql -d search_page "$(page_query 'SELECT id, title')")" \
 is "$(sql -d search_page "$(page_query 'SELECT section')" | xargs)" "guides|2 news|1 |3" "it counts them"
 is "$(sql -d search_page "$(page_query 'SELECT * FROM search_posts')" | cut -d '|' -f 1 | xargs)" "1 2 3" "its hybrid search ranks them"
 is "$(sql -d search_page "SET enable_seqscan = off; EXPLAIN $(page_query 'SELECT * FROM search_posts')" | grep -c 'Vector Search')" 2 "by both indexes"
-runs docs/server/running.md 2
-runs docs/sql/languages.md 5
-runs docs/operations/text-libraries.md 0 languages
-runs docs/operations/upgrade.md 1 readme
-runs docs/operations/monitoring.md 1
 # operation FIRST LAST: the statement of these pages from one line to another.
 operation() { sed -n "/^$1/,/$2\$/p" "$repo"/docs/{install,operations/monitoring}.md; }
+createdb monitoring
+ok "indexes in all states exist" psql -Xq -d monitoring -v ON_ERROR_STOP=1 -f "$repo/test/server/readme/monitoring.sql"
 is "$(operation 'SELECT c.oid::regclass AS index' ';' | psql -XAtqd monitoring | cut -d '|' -f 1,2 | sort)" $'items_hnsw|0\nitems_ivfflat|0' "all indexes that can be asked are shown at a glance"
-runs docs/reference/settings.md 7
-runs docs/troubleshooting.md 1
 
 # preload FIRST: what the server preloads after that statement and a restart.
 preload() {

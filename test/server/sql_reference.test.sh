@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # sql_reference.test.sh: the lists of docs/reference/sql.md, docs/reference/settings.md and the
-# options of docs/sql/hnsw.md name what the extension has, and nothing else.
+# options of docs/reference/hnsw.md name what the extension has, and nothing else.
 . "$(dirname "$0")/../harness/tap.sh"
 
 here=$(dirname "$0")/sql_reference
@@ -28,7 +28,7 @@ is "$(sed -n 's/^## `\([^`]*\)`.*/\1/p' "$repo/docs/reference/settings.md")" "$t
 
 # Options are in no catalog: the documented ones are set, others refused.
 sql "CREATE TABLE t (v vector(64))"
-options=$(sed -n '/^## Options/,/^## Building/ s/^| `\([a-z_]*\)`.*/\1/p' "$repo/docs/sql/hnsw.md")
+options=$(sed -n '/^## Options/,/^## When/ s/^| `\([a-z_]*\)`.*/\1/p' "$repo/docs/reference/hnsw.md")
 defined=$(tr -d '\n\t' <"$repo"/src/hnsw/pages/options.cpp | grep -oE '_reloption\((kinds|both), "[a-z_]+"' | sed 's/.*"\(.*\)"/\1/')
 defined+=$'\n'$(sed -n 's/.*kPlacementOption\[\] = "\(.*\)";/\1/p' "$repo/src/pages/placement.h")
 is "$(sort <<<"$options")" "$(sort <<<"$defined")" "every option of an index is documented"

@@ -1,4 +1,4 @@
-# vecextd.rules.yml: alerts for Prometheus. docs/operations/monitoring.md says what each means and what to do.
+# vecextd.rules.yml: alerts for Prometheus. docs/reference/alerts.md says what each means and what to do.
 #
 # Give each cluster a scrape job of its own. With service.metrics_prefix, load a copy that has
 # your prefix in place of PREFIX:

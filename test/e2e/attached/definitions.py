@@ -21,12 +21,11 @@ def create(sql, name):
 
 
 def test_the_manuals_statements_run(node, sql):
-    sql.create("docs", vectors={"size": 2, "distance": "Cosine"})
     for page in ("attached-tables", "sql-writes"):
         for block in re.findall("```sql\n(.*?)```", (REPO / f"docs/server/{page}.md").read_text(), re.DOTALL):
             sql(block)
-    same(wait_until(Api(node, "products", token(tenant="north")).ids), [1])
-    same(Api(node, "docs").ids(), [7])
+    same(wait_until(Api(node, "wares", token(tenant="north")).ids), [1])
+    same(Api(node, "receipts").ids(), [7])
 
 
 def test_refusals_name_their_fix(node, sql):

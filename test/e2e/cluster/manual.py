@@ -1,4 +1,5 @@
 # manual.py: follows docs/cluster/setup.md as a new operator would, from empty machines through every recipe.
+# On the way, it runs the examples of the pages that continue that one.
 #
 # The commands run as they are printed. curl is sent to each peer's real port, and ssh restarts the
 # peer. Only the addresses between peers are replaced. The suite "packages" covers apt-get.
@@ -101,6 +102,19 @@ class Operator:
         assert '"points":[{"id":2,' in output, output
         same(output.count('"Active"'), 12, output)
 
+    def follow_other_pages(self):
+        printed = {}
+        for page in ("consistency", "shards", "faults", "comparing-replicas", "etcd"):
+            text = (REPO / f"docs/cluster/{page}.md").read_text().partition("## Repair")[0]  # see comparison.py
+            printed[page] = self.run(*re.findall(r"^```sh\n(.*?)^```", text, re.MULTILINE | re.DOTALL))
+        assert '"vector":[0.0,1.0]' in printed["consistency"], printed["consistency"]
+        assert '"shard_key":"europe"' in printed["shards"], printed["shards"]
+        same(printed["faults"].count('"responsive": true'), 3, printed["faults"])
+        assert '"equal"' in printed["comparing-replicas"], printed["comparing-replicas"]
+        assert printed["etcd"].startswith("true"), printed["etcd"]
+        for name in ("ledger", "regions"):
+            self.peers[0].delete(f"/collections/{name}")
+
     def load_every_kind(self):
         """The recipes get a collection of the same shape, with more to lose."""
         self.peers[0].delete("/collections/docs")
@@ -183,6 +197,7 @@ def main():
         operator = Operator(cluster)
         cluster.case("three machines become a cluster", operator.start_cluster)
         cluster.case("data is loaded and found", operator.load_data)
+        cluster.case("the examples of the other pages work", operator.follow_other_pages)
         operator.load_every_kind()
         for name, recipe in (
             ("a dead node is replaced", operator.replace_node),

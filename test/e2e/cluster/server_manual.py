@@ -1,21 +1,27 @@
 # server_manual.py: follows the manual's pages for a single node, and checks what the security page promises.
 #
-# Commands run as they are printed, except for the node's address. Every request must succeed, and
-# a block of text right after a block of commands is their output.
+# Commands and SQL run as they are printed, after the README's, except for the node's address.
+# Every request must succeed, and a block of text right after a block of commands is their output.
 
 import json
 import os
 import re
 import subprocess
 import time
+from pathlib import Path
 
 import tap
 from peers import HOST, PATIENCE, REPO, Cluster
 from tap import same
 
-SECURITY = "operations/security.md"
+SECURITY, ACCESS = "operations/security.md", "reference/access.md"
+PAGES = """server/collections server/queries server/multitenancy server/storage server/sql-writes server/attached-tables
+    server/snapshots operations/backup operations/memory operations/monitoring operations/tracing
+    operations/shared-database operations/quotas""".split()
 KEY, READ_ONLY_KEY = "FULL_KEY", "READ_ONLY_KEY"
-PRELUDE = 'set -euo pipefail\ncurl() { command curl -sS --fail-with-body --noproxy "*" "$@"; }\n'
+PRELUDE = """set -euo pipefail
+curl() { [ "$1" = -sSf ] || set -- -sS --fail-with-body "$@"; command curl --noproxy "*" "$@"; }
+"""
 
 
 def read(page):
@@ -37,9 +43,25 @@ def shell(node, commands, *arguments, key=KEY):
     )
 
 
-def commands_work(node, page):
-    for commands in blocks(page, "sh"):
-        done = shell(node, commands)
+def psql(node, statements):
+    command = [Path(os.environ["STAGE_BIN"], "psql"), "-Xq", "-v", "ON_ERROR_STOP=1", node.conninfo]
+    return subprocess.run(command, input=statements, capture_output=True, text=True, timeout=PATIENCE, check=False)
+
+
+def the_readme_works(node):
+    """The suite clients_docs runs its Python, which makes this collection."""
+    done = psql(node, blocks("../README.md", "sql")[0] + blocks("../README.md", "pgsql")[0])
+    same(done.returncode, 0, done.stderr)
+    node.put("/collections/docs", {"vectors": {"size": 4, "distance": "Cosine"}})
+
+
+def examples_work(node, page):
+    """The suite sidecar_backup runs the recipes for dumps, which need the Debian service."""
+    text = read(page).partition("## The database of")[0]
+    examples = re.findall(r"^```(sh|sql)\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
+    assert examples, f"{page} has no example"
+    for language, commands in examples:
+        done = shell(node, commands) if language == "sh" else psql(node, commands)
         same(done.returncode, 0, commands + done.stdout + done.stderr)
         if shown := re.search(re.escape(commands) + r"```\n\n```text\n([^`]*)", read(page)):
             same(done.stdout, shown[1], commands)
@@ -58,6 +80,13 @@ def restart_with(node, *parts):
         (example,) = (block for block in blocks(SECURITY, "yaml") if part in block)
         (folder / f"{name}.yaml").write_text(example.replace("/etc/vecextd", str(node.cluster.directory / "tls")))
     node.restart()
+
+
+def the_audit_log_works(node):
+    with (node.directory / "config/local.yaml").open("a") as file:
+        file.write(*blocks("operations/audit.md", "yaml"))
+    node.restart()
+    examples_work(node, "operations/audit.md")
 
 
 def token(node, claims, key=KEY):
@@ -86,7 +115,7 @@ def keys_are_required(node):
 def the_table_of_access_holds(node):
     columns = [[token(node, access(level))] for level in ("r", "prw", "rw")]
     columns += [[READ_ONLY_KEY, token(node, {"access": "r"})], [KEY, token(node, {"access": "m"}), token(node, {})]]
-    rows = re.findall(r"\| `([A-Z]+) (/\S+)` \| (.*) \|", read(SECURITY))
+    rows = re.findall(r"\| `([A-Z]+) (/\S+)` \| (.*) \|", read(ACCESS))
     same(len(rows), 6)
     for method, path, cells in rows:
         found = [{status(node, key, method, path) for key in keys} for keys in columns]
@@ -112,7 +141,7 @@ def claims_are_checked(node):
 
 
 def a_point_revokes_a_token(node):
-    claim = json.loads(re.search(r"\| `value_exists` \|.*?`(\{.*\})`", read(SECURITY))[1])
+    claim = json.loads(re.search(r"\| `value_exists` \|.*?`(\{.*\})`", read(ACCESS))[1])
     ada = token(node, {"value_exists": claim})
     same(status(node, ada), 403)
     node.put("/collections/users", {"vectors": {}})
@@ -131,7 +160,6 @@ def urls_are_refused(node):
 def postgres_is_private(node):
     same(node.psql("SHOW listen_addresses"), "")
     same((node.storage / "postgres/socket").stat().st_mode & 0o077, 0)
-    node.psql(*blocks(SECURITY, "sql"))
     same(node.psql("SET ROLE analyst; SELECT count(*) FROM qdrant.shops"), "2")
     assert "permission denied" in node.psql_error("SET ROLE analyst; TABLE qdrant.mail")
 
@@ -161,16 +189,16 @@ def a_key_is_changed(node):
 
 with Cluster() as cluster:
     single = cluster.single().start()
-    (single.directory / "query.json").write_text('{"query": [0, 1]}')
-    for topic in ("server/collections", "server/queries", "server/multitenancy", "operations/tracing"):
-        cluster.case(f"the commands of {topic}.md work", commands_work, single, f"{topic}.md")
+    cluster.case("the examples of README.md work", the_readme_works, single)
+    for topic in PAGES:
+        cluster.case(f"the examples of {topic}.md work", examples_work, single, f"{topic}.md")
     cluster.case("a search must name a tenant", a_tenant_is_required, single)
-    cluster.case("the commands of operations/quotas.md work", commands_work, single, "operations/quotas.md")
     single.put("/quotas", {"enabled": False})  # this machine's disk may be fuller than the example allows
 
     single.settings["service.api_key"] = KEY
     restart_with(single, "api_key", "url_recovery")
-    cluster.case(f"the commands of {SECURITY} work", commands_work, single, SECURITY)
+    cluster.case(f"the examples of {SECURITY} work", examples_work, single, SECURITY)
+    cluster.case("the examples of operations/audit.md work", the_audit_log_works, single)
     cluster.case("all but the listed routes need a key", keys_are_required, single)
     cluster.case("each level has the access that the table shows", the_table_of_access_holds, single)
     cluster.case("a token must list an alias to use it", an_alias_must_be_listed, single)

@@ -28,9 +28,9 @@ def test_the_examples_of_the_readme_and_the_manual_run(a, b, c):
     sql("CREATE DATABASE own")
     same(psql(f"{a.conninfo} dbname=own", own.replace("http://a:6333", a.url).replace("http://b:6333", b.url)), "2")
     same(psql(b.conninfo, texts), "2")
-    same(psql(c.conninfo, writes + "SELECT id, payload -> 'seen' FROM qdrant.docs"), "1|true")
+    same(psql(c.conninfo, writes + "SELECT id, payload -> 'seen' FROM qdrant.places"), "1|true")
     holders = [int(peer) for (peer,) in sql("SELECT peer_id FROM qdrant_cluster.replicas WHERE shard_id = 0")]
     (spare,) = {a.id, b.id, c.id}.difference(holders)
     psql(b.conninfo, administration.replace("=> 101,", f"=> {holders[0]},").replace("=> 202)", f"=> {spare})"))
-    same(psql(a.conninfo, "DROP TABLE orders;" + blocks("README.md")[-1]), "1|A map")
-    psql(a.conninfo, "DROP TABLE orders; CALL qdrant_admin.drop_collection('docs')")
+    same(psql(a.conninfo, blocks("README.md")[-1]), "1|A map")
+    psql(a.conninfo, "DROP TABLE guides, orders; CALL qdrant_admin.drop_collection('docs')")

@@ -1,5 +1,5 @@
--- monitoring.sql: what docs/operations/monitoring.md expects: an installed extension and indexes,
--- also such as cannot be asked: one that is not valid and one of another session.
+-- monitoring.sql: indexes for the query of docs/operations/monitoring.md. It must leave out two of them,
+-- which cannot be asked: one that is not valid and one of another session.
 CREATE EXTENSION vecext;
 CREATE TABLE items (embedding vector(3));
 CREATE INDEX items_hnsw ON items USING hnsw (embedding vector_l2_ops);

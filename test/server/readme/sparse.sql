@@ -1,2 +1,0 @@
--- The tables of docs/sql/sparse.md are made by its examples.
-CREATE EXTENSION vecext;
