@@ -109,6 +109,15 @@ cluster-demo: ## Build, start three peers in ./storage/cluster-demo, and search 
 	@$(if $(VECEXTD),.ci/deps.sh,docs/quickstart/prepare.sh) packages-build.txt packages-cluster.txt
 	@docs/cluster-demo/run.sh
 
+.PHONY: site
+SITE_TOOLS = $(BUILD)/site-tools
+site: $(SITE_TOOLS)/requirements.txt ## Build the manual as a website, build/site/index.html (REPOSITORY=URL for links to the sources)
+	@PYTHONDONTWRITEBYTECODE=1 NO_MKDOCS_2_WARNING=1 $(SITE_TOOLS)/bin/mkdocs build -f docs/site/mkdocs.yml -d $(abspath $(BUILD))/site
+$(SITE_TOOLS)/requirements.txt: docs/site/requirements.txt
+	python3 -m venv $(SITE_TOOLS)
+	$(SITE_TOOLS)/bin/pip install -q --disable-pip-version-check -r $<
+	@cp $< $@
+
 .PHONY: start stop
 start: ## Start the quickstart's servers again
 	@docs/quickstart/run.sh start
