@@ -15,9 +15,10 @@ from peers import HOST, PATIENCE, REPO, Cluster
 from tap import same
 
 SECURITY, ACCESS = "operations/security.md", "reference/access.md"
-PAGES = """server/collections server/queries server/multitenancy server/storage server/sql-writes server/attached-tables
-    server/snapshots operations/backup operations/memory operations/monitoring operations/tracing
-    operations/shared-database operations/quotas""".split()
+PAGES = {
+    "server": ("collections", "queries", "multitenancy", "storage", "sql-writes", "attached-tables", "snapshots"),
+    "operations": ("backup", "memory", "monitoring", "tracing", "shared-database", "quotas"),
+}
 KEY, READ_ONLY_KEY = "FULL_KEY", "READ_ONLY_KEY"
 PRELUDE = """set -euo pipefail
 curl() { [ "$1" = -sSf ] || set -- -sS --fail-with-body "$@"; command curl --noproxy "*" "$@"; }
@@ -35,7 +36,7 @@ def blocks(page, language):
 
 
 def shell(node, commands, *arguments, key=KEY):
-    script = PRELUDE + commands.replace("localhost:6333", node.url)
+    script = PRELUDE + re.sub("(http://)?localhost:6333", node.url, commands)
     assert ":6333" not in script, "a command names another server"
     command, environment = ["bash", "-c", script, "-", *arguments], os.environ | {"QDRANT_API_KEY": key}
     return subprocess.run(
@@ -190,8 +191,8 @@ def a_key_is_changed(node):
 with Cluster() as cluster:
     single = cluster.single().start()
     cluster.case("the examples of README.md work", the_readme_works, single)
-    for topic in PAGES:
-        cluster.case(f"the examples of {topic}.md work", examples_work, single, f"{topic}.md")
+    for path in (f"{folder}/{name}.md" for folder, names in PAGES.items() for name in names):
+        cluster.case(f"the examples of {path} work", examples_work, single, path)
     cluster.case("a search must name a tenant", a_tenant_is_required, single)
     single.put("/quotas", {"enabled": False})  # this machine's disk may be fuller than the example allows
 
