@@ -21,6 +21,7 @@ def create(sql, name):
 
 
 def test_the_manuals_statements_run(node, sql):
+    sql.create("receipts", vectors={"size": 2, "distance": "Cosine"})
     for page in ("attached-tables", "sql-writes"):
         for block in re.findall("```sql\n(.*?)```", (REPO / f"docs/server/{page}.md").read_text(), re.DOTALL):
             sql(block)
