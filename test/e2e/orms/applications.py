@@ -29,8 +29,8 @@ RESULTS = {
     "page": [5, 4],
     "last": 7,
 }
-PLAIN = """CREATE TABLE docs (id bigint PRIMARY KEY, payload jsonb, vector vector(3));
-    CREATE TABLE orders (id bigint PRIMARY KEY, doc_id bigint)"""
+PLAIN = """CREATE TABLE shop_docs (id bigint PRIMARY KEY, payload jsonb, vector vector(3));
+    CREATE TABLE shop_orders (id bigint PRIMARY KEY, doc_id bigint)"""
 
 
 @pytest.fixture(scope="session")
@@ -50,14 +50,14 @@ def commands(tmp_path_factory):
 def run_all(commands, peer, port):
     address = {"PGHOST": HOST, "PGPORT": str(port), "PGUSER": "shop", "PGPASSWORD": "shop", "PGDATABASE": "postgres"}
     sql = Session(peer, port=port)
-    sql("GRANT SELECT, INSERT, UPDATE, DELETE ON docs, orders TO shop")
+    sql("GRANT SELECT, INSERT, UPDATE, DELETE ON shop_docs, shop_orders TO shop")
     for name, command in commands.items():
         done = subprocess.run(
             command, env=os.environ | address, check=False, capture_output=True, text=True, timeout=PATIENCE
         )
         same(done.returncode, 0, f"{name}: {done.stderr}")
         same(json.loads(done.stdout), RESULTS, name)
-        same((sql("DELETE FROM docs"), sql("DELETE FROM orders")), (6, 2), name)
+        same((sql("DELETE FROM shop_docs"), sql("DELETE FROM shop_orders")), (6, 2), name)
 
 
 def with_port(peer, cluster):
@@ -73,7 +73,7 @@ def test_on_a_plain_table_and_on_a_single_node(commands):
         port = with_port(node, cluster)
         Session(node, port=port)(PLAIN)
         run_all(commands, node, port)
-        psql(f"{node.conninfo} port={port}", "DROP TABLE docs, orders;" + blocks(PAGE)[0])
+        psql(f"{node.conninfo} port={port}", "DROP TABLE shop_docs, shop_orders;" + blocks(PAGE)[0])
         run_all(commands, node, port)
 
 

@@ -10,8 +10,8 @@ import java.util.List;
 
 public final class WithJdbc {
 	private static final String NUMBER = "(payload ->> 'n')::int";
-	private static final String SET_N = "UPDATE docs SET payload = payload || jsonb_build_object('n', ?) WHERE id = ?";
-	private static final String INSERT = "INSERT INTO docs (id, payload, vector) VALUES (?, ?::jsonb, ?::vector)";
+	private static final String SET_N = "UPDATE shop_docs SET payload = payload || jsonb_build_object('n', ?) WHERE id = ?";
+	private static final String INSERT = "INSERT INTO shop_docs (id, payload, vector) VALUES (?, ?::jsonb, ?::vector)";
 
 	private final Connection sql;
 
@@ -55,31 +55,31 @@ public final class WithJdbc {
 	private void run() throws SQLException {
 		sql.setAutoCommit(false);
 		batch(INSERT, doc(1, 1), doc(2, 2), doc(3, 3), doc(4, 4), doc(5, 5), doc(6, 6));
-		batch("INSERT INTO orders VALUES (?, ?)", List.of(1L, 2L), List.of(2L, 5L));
-		System.out.printf("{\"flushed\": %s,", column("SELECT count(*) FROM docs").get(0));
+		batch("INSERT INTO shop_orders VALUES (?, ?)", List.of(1L, 2L), List.of(2L, 5L));
+		System.out.printf("{\"flushed\": %s,", column("SELECT count(*) FROM shop_docs").get(0));
 		sql.commit();
 
 		batch(SET_N, List.of(10, 1L), List.of(20, 2L), List.of(60, 6L));
-		batch("DELETE FROM docs WHERE id = ?", List.of(3L));
+		batch("DELETE FROM shop_docs WHERE id = ?", List.of(3L));
 		Savepoint savepoint = sql.setSavepoint();
 		batch(SET_N, List.of(99, 4L));
 		sql.rollback(savepoint);
-		int locked = (Integer) column("SELECT " + NUMBER + " FROM docs WHERE id = ? FOR UPDATE", 5L).get(0);
+		int locked = (Integer) column("SELECT " + NUMBER + " FROM shop_docs WHERE id = ? FOR UPDATE", 5L).get(0);
 		batch(SET_N, List.of(locked + 100, 5L));
 		batch(INSERT + " ON CONFLICT DO NOTHING", doc(1, 0), doc(7, 70));
-		String changed = String.format("SELECT id FROM docs WHERE %1$s > ? ORDER BY %1$s DESC LIMIT ?", NUMBER);
+		String changed = String.format("SELECT id FROM shop_docs WHERE %1$s > ? ORDER BY %1$s DESC LIMIT ?", NUMBER);
 		System.out.printf("\"changed\": %s,", column(changed, 9, 10));
 		sql.commit();
 
-		String ordered = "SELECT " + NUMBER + " FROM orders o JOIN docs d ON d.id = doc_id ORDER BY o.id";
+		String ordered = "SELECT " + NUMBER + " FROM shop_orders o JOIN shop_docs d ON d.id = doc_id ORDER BY o.id";
 		System.out.printf("\"ordered\": %s,", column(ordered));
 		String totals = "json_build_array(payload ->> 'city', count(*), sum(" + NUMBER + "))";
-		String groups = "SELECT " + totals + " FROM docs GROUP BY payload ->> 'city' ORDER BY payload ->> 'city'";
+		String groups = "SELECT " + totals + " FROM shop_docs GROUP BY payload ->> 'city' ORDER BY payload ->> 'city'";
 		System.out.printf("\"cities\": %s,", column(groups));
-		String nearest = "SELECT id FROM docs WHERE payload ->> 'city' = ? ORDER BY vector <-> ?::vector LIMIT 2";
+		String nearest = "SELECT id FROM shop_docs WHERE payload ->> 'city' = ? ORDER BY vector <-> ?::vector LIMIT 2";
 		System.out.printf("\"nearest\": %s,", column(nearest, "even", "[5.2,0,0]"));
-		System.out.printf("\"page\": %s,", column("SELECT id FROM docs WHERE id < ? ORDER BY id DESC LIMIT 2", 6L));
-		System.out.printf("\"last\": %s}%n", column("SELECT max(id) FROM docs").get(0));
+		System.out.printf("\"page\": %s,", column("SELECT id FROM shop_docs WHERE id < ? ORDER BY id DESC LIMIT 2", 6L));
+		System.out.printf("\"last\": %s}%n", column("SELECT max(id) FROM shop_docs").get(0));
 	}
 
 	public static void main(String[] arguments) throws SQLException {

@@ -3,12 +3,12 @@ import { count, desc, eq, gt, inArray, l2Distance, lt, max, relations, sql, sum,
 import { drizzle } from "drizzle-orm/node-postgres";
 import { bigint, jsonb, pgTable, vector } from "drizzle-orm/pg-core";
 
-const docs = pgTable("docs", {
+const docs = pgTable("shop_docs", {
 	id: bigint({ mode: "number" }).primaryKey(),
 	payload: jsonb(),
 	vector: vector({ dimensions: 3 }),
 });
-const orders = pgTable("orders", {
+const orders = pgTable("shop_orders", {
 	id: bigint({ mode: "number" }).primaryKey(),
 	docId: bigint("doc_id", { mode: "number" }),
 });
