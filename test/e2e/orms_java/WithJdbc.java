@@ -10,7 +10,8 @@ import java.util.List;
 
 public final class WithJdbc {
 	private static final String NUMBER = "(payload ->> 'n')::int";
-	private static final String SET_N = "UPDATE shop_docs SET payload = payload || jsonb_build_object('n', ?) WHERE id = ?";
+	private static final String SET_N =
+		"UPDATE shop_docs SET payload = payload || jsonb_build_object('n', ?) WHERE id = ?";
 	private static final String INSERT = "INSERT INTO shop_docs (id, payload, vector) VALUES (?, ?::jsonb, ?::vector)";
 
 	private final Connection sql;
