@@ -1,6 +1,8 @@
 /*
  * aliases.cpp: see aliases.h.
  */
+#include <array>
+
 #include "vecext/bounded_name.h"
 
 #include "foreign/values.h"
@@ -10,9 +12,11 @@
 extern "C" {
 #include "catalog/namespace.h"
 #include "utils/lsyscache.h"
+#include "utils/timestamp.h"
 }
 
 #include "foreign/client.h"
+#include "foreign/pending_writes.h"
 #include "foreign/transaction.h"
 
 namespace vecext::foreign {
@@ -25,13 +29,29 @@ struct ResolvedName {
 	const char *collection; /* null if the key may not see its name */
 	uint64 identity;
 	ResolvedName *next;
+	bool is_compared = false;
 };
 
 ResolvedName *resolved_names; /* in TopTransactionContext */
 
-const ResolvedName *find_resolved(const RemoteTable &table)
+/* Names that were no aliases a moment ago. Reads of these save the request. */
+struct PlainName {
+	Oid server;
+	uint64 identity;
+	TimestampTz until;
+};
+
+constexpr int kPlainNameMilliseconds = 10'000;
+std::array<PlainName, 31> plain_names;
+
+PlainName &plain_name_for(uint64 identity)
 {
-	const ResolvedName *known = resolved_names;
+	return plain_names[identity % plain_names.size()];
+}
+
+ResolvedName *find_resolved(const RemoteTable &table)
+{
+	ResolvedName *known = resolved_names;
 	while (known && (known->server != table.endpoint.server || strcmp(known->name, table.collection) != 0))
 		known = known->next;
 	return known;
@@ -71,6 +91,9 @@ ResolvedName resolve(const RemoteTable &table)
 		found.identity = strtou64(identity, nullptr, 10);
 		found.collection = text_in(description, "collection");
 	}
+	if (found.identity == rows::identity_of(table.collection))
+		plain_name_for(found.identity) = {found.server, found.identity,
+										  TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kPlainNameMilliseconds)};
 	follow_transaction();
 	found.name = MemoryContextStrdup(TopTransactionContext, found.name);
 	found.collection = found.collection ? MemoryContextStrdup(TopTransactionContext, found.collection) : nullptr;
@@ -78,12 +101,26 @@ ResolvedName resolve(const RemoteTable &table)
 	return *(resolved_names = kept) = found;
 }
 
+ResolvedName resolve_to_compare(const RemoteTable &table)
+{
+	const ResolvedName found = resolve(table);
+	if (ResolvedName *kept = find_resolved(table))
+		kept->is_compared = true;
+	return found;
+}
+
+char *path_of(const RemoteTable &table, const ResolvedName *expected)
+{
+	return psprintf("/collections/%s/rows?timeout=%d%s", percent_encoded(table.collection, "-_"),
+					table.endpoint.timeout, expected ? psprintf("&identity=" UINT64_FORMAT, expected->identity) : "");
+}
+
 } /* namespace */
 
 bool is_same_collection(const RemoteTable &a, const RemoteTable &b)
 {
-	return a.endpoint.server == b.endpoint.server &&
-		   (strcmp(a.collection, b.collection) == 0 || resolve(a).identity == resolve(b).identity);
+	return a.endpoint.server == b.endpoint.server && (strcmp(a.collection, b.collection) == 0 ||
+													  resolve_to_compare(a).identity == resolve_to_compare(b).identity);
 }
 
 Oid view_of_collection(const RemoteTable &table)
@@ -95,9 +132,18 @@ Oid view_of_collection(const RemoteTable &table)
 
 char *rows_path(const RemoteTable &table)
 {
+	return path_of(table, find_resolved(table));
+}
+
+/* An alias exists to be moved while clients search, so a transaction that only reads follows it. */
+char *rows_path_to_read(const RemoteTable &table)
+{
+	const uint64 identity = rows::identity_of(table.collection);
+	const PlainName &plain = plain_name_for(identity);
+	if (plain.server != table.endpoint.server || plain.identity != identity || plain.until < GetCurrentTimestamp())
+		resolve(table);
 	const ResolvedName *known = find_resolved(table);
-	return psprintf("/collections/%s/rows?timeout=%d%s", percent_encoded(table.collection, "-_"),
-					table.endpoint.timeout, known ? psprintf("&identity=" UINT64_FORMAT, known->identity) : "");
+	return path_of(table, known && (known->is_compared || !all_write_targets().empty()) ? known : nullptr);
 }
 
 void forget_aliases()

@@ -1,8 +1,9 @@
 /*
  * aliases.h: tells which collection a foreign table means if it names an alias.
  *
- * A name is resolved when a transaction first needs that, by at most one request. Its later requests under that name
- * get 40001 if the alias has moved. A server before 0.4.0 resolves nothing, so each name then stands for itself.
+ * A name is resolved when a transaction first reads it or compares it with another, by at most one request. Writes
+ * under that name then get 40001 if the alias has moved. Reads get it too, once the transaction has written or has
+ * compared the name. A server before 0.4.0 resolves nothing, so each name then stands for itself.
  */
 #pragma once
 
@@ -18,6 +19,9 @@ Oid view_of_collection(const RemoteTable &table);
 
 /* The route of the collection's rows. Its query string has begun. */
 char *rows_path(const RemoteTable &table);
+
+/* The same for a read. It notes the collection, so that no write that follows from the read goes to another. */
+char *rows_path_to_read(const RemoteTable &table);
 
 /* For transaction.h. */
 void forget_aliases();

@@ -82,7 +82,7 @@ int ReadColumns::add(std::string_view name, std::string_view type)
 RemoteRead::RemoteRead(const ReadRequest &request)
 	: request_(request), memory_(CurrentMemoryContext),
 	  answer_memory_(AllocSetContextCreate(memory_, "vecext_fdw answer", ALLOCSET_DEFAULT_SIZES)),
-	  path_(psprintf("%s&consistency=%s&target_recall=%.17g&raise_ef_search=%s", rows_path(request.table),
+	  path_(psprintf("%s&consistency=%s&target_recall=%.17g&raise_ef_search=%s", rows_path_to_read(request.table),
 					 read_consistency, hnsw::hnsw_target_recall, hnsw::raises_ef_search() ? "true" : "false")),
 	  limit_(request.limit)
 {

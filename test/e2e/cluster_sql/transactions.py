@@ -142,6 +142,15 @@ def test_own_writes_are_seen_under_every_name_of_a_collection(a):
         sql.refuses("40001", last, "`nick` has moved")
         sql("ROLLBACK")
         sql("CALL qdrant_admin.set_alias('nick', 'named')")
+    for write in ("INSERT INTO nick (id, payload) SELECT id, payload FROM nick", "TABLE nick"):
+        sql(f"BEGIN; {write}")
+        Session(a)("CALL qdrant_admin.set_alias('nick', 'ledger')")
+        if write.startswith("INSERT"):
+            sql.refuses("40001", "COMMIT", "`nick` has moved")
+        else:  # a reader follows the alias
+            same(sql.one("SELECT count(*) FROM nick"), Session(a).one("SELECT count(*) FROM qdrant.ledger"))
+            sql("COMMIT")
+        sql("CALL qdrant_admin.set_alias('nick', 'named')")
     sql("DROP FOREIGN TABLE nick, pet")
     same(sql("EXECUTE named"), [("1", 6)])
 
