@@ -35,4 +35,10 @@ alike_after "VACUUM" 0 "VACUUM (INDEX_CLEANUP ON) mail"
 alike_after "updates of short texts" 10 "$(viewed 20 'id % 23 = 0 AND id % 100 <> 7')"
 alike_after "deletions" 10 "DELETE FROM mail WHERE id % 3 = 0"
 alike_after "another VACUUM" 0 "VACUUM (INDEX_CLEANUP ON) mail"
+
+use main
+must "DROP INDEX mail_body; INSERT INTO mail SELECT -id, 0, 'me too' FROM generate_series(1, 10000) id;
+	CREATE INDEX mail_body ON mail USING inverted (body text_bm25_ops (parameters = '{\"language\": \"english\", \"tokenizer_version\": 3}'))"
+alike_after "deletions of texts of only stopwords" 10 "DELETE FROM mail WHERE id < 0"
+alike_after "and of others" 10 "DELETE FROM mail WHERE id % 2 = 0"
 done_testing

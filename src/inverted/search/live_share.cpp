@@ -37,6 +37,7 @@ struct LengthSums {
 
 struct LiveTally {
 	double live = 0, dead = 0;
+	double tokenless = 0;        /* texts of only stopwords, which are in neither count */
 	LengthSums of_live, of_dead; /* 0 unless the lengths were read */
 
 	double share() const { return dead > 0 ? live / (live + dead) : 1; }
@@ -140,9 +141,15 @@ private:
 			if (!documents_of(i).empty())
 				status = postings::add_lengths(*sampler_.reader, sampler_.meta->segments.entries[i], documents_of(i),
 											   lengths_ + starts_[i]);
-		for (uint32 i = 0; i < probes_; i++)
-			if (rows_[i].has_elements())
-				(is_live_[i] ? tally->of_live : tally->of_dead).add(lengths_[i]);
+		for (uint32 i = 0; i < probes_; i++) {
+			if (!rows_[i].has_elements())
+				continue;
+			(is_live_[i] ? tally->of_live : tally->of_dead).add(lengths_[i]);
+			if (lengths_[i] == 0) {
+				(is_live_[i] ? tally->live : tally->dead)--;
+				tally->tokenless++;
+			}
+		}
 		return status;
 	}
 
@@ -228,7 +235,8 @@ Result<LiveShare> LiveSampler::live_share(const EntryGroup &group, double usual)
 		const LiveTally &tally = probed.value();
 		if (takes_all)
 			return tally.shares();
-		const double needed = tally.variance() / (kShareError * kShareError) * std::sqrt(importance);
+		const double needed = std::max(tally.variance() / (kShareError * kShareError) * std::sqrt(importance),
+									   tally.tokenless > 0 ? kFirstProbes * importance : 0);
 		const bool is_precise = tally.live + tally.dead >= needed || probes >= kMostProbes;
 		if (tally.agrees_with(usual) && (is_precise || usual >= kMostlyLive))
 			return LiveShare{usual, usual};
