@@ -4,7 +4,7 @@
  * A condition of the kind kPhrase asks for tokens that follow each other. One of the kind kText also asks for what
  * tokens lose:
  *   - Its stopwords stand in their places, and no others stand between its words. Between two words, an English
- *     article stands for any article.
+ *     article stands for any article, except in a name.
  *   - A word has its signs, as in C++, C# and -110.
  *   - What joins two digits is the same, and so is an underscore or an @ between two words.
  *   - The words of a name that has an underscore or an @ are compared whole, not by their stems.

@@ -75,6 +75,15 @@ FROM (VALUES ('car', 'automobil'), ('zebr', 'zebu'), ('zeb*', 'zebu')) cases (ty
 INSERT INTO doc VALUES (20, 'connect', true), (21, 'connectivity', false), (22, 'connected', true);
 SELECT is(readers(typed) LIKE '%"connect"%', is_shown, 'a visible stem needs a visible word for ' || typed)
 FROM (VALUES ('connecte*', true), ('connectiv*', false)) cases (typed, is_shown);
+CREATE INDEX inflected ON doc USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer_version": 3}'))
+	WITH (share_statistics = on);
+INSERT INTO doc VALUES (23, 'hunt', true), (24, 'hunting', false), (25, 'terminated', true);
+CREATE FUNCTION readers_corrections(typed text) RETURNS text SET role = box_reader
+RETURN websearch_to_textquery(typed, 'inflected', true, true)::text;
+SELECT is(readers_corrections(typed) LIKE stem, is_shown, 'and so does the typo ' || typed)
+FROM (VALUES ('huntign', '%"hunt"%', false), ('terminatde', '%"termin"%', true)) cases (typed, stem, is_shown);
+DROP FUNCTION readers_corrections;
+DROP INDEX inflected;
 
 ALTER POLICY public_only ON doc USING (is_public = current_setting('box.tenant')::boolean);
 ALTER POLICY public_only ON same USING (is_public = current_setting('box.tenant')::boolean);

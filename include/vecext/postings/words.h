@@ -29,6 +29,10 @@ inline bool is_inflection(std::string_view spelling) noexcept
 	return spelling.starts_with(kInflectionMark);
 }
 
+/* The parts of an inflection. The stem lies in the buffer, and is empty if the inflection is damaged. */
+std::string_view inflected_word(std::string_view inflection) noexcept;
+std::string_view stem_of(std::string_view inflection, char (&stem)[kWholeWordBytes]) noexcept;
+
 /* The spelling of a stopword begins with this byte, which UTF-8 lacks. So no token, prefix or typo finds it. */
 inline constexpr char kStopwordMark = '\xfc';
 
@@ -95,6 +99,8 @@ struct WordFilter {
 	std::string_view inflections = {};
 	/* If set, only the stems of the words that it accepts do. */
 	bool (*accept_inflected)(const void *context, std::string_view word) = nullptr;
+	/* Collects an inflection itself in place of its stem. */
+	bool keeps_inflections = false;
 
 	/* Counts the token of a spelling once, if it passes. */
 	void collect(std::string_view spelling, WordSet *found) const;

@@ -28,7 +28,7 @@ const uint32_t *phrase_fallbacks(std::span<const Condition> tokens, Arena arena)
 }
 
 /* A name reaches from blank to blank, as in ann@mail.example.org. */
-void mark_names(std::span<WrittenWord> words)
+void mark_names(std::span<WrittenWord> words, std::string_view text)
 {
 	const auto is_apart = [](const WrittenWord &left, const WrittenWord &right) {
 		const char *end = left.source.data() + left.source.size();
@@ -37,8 +37,9 @@ void mark_names(std::span<WrittenWord> words)
 	for (auto first = words.begin(); first != words.end();) {
 		const auto last = std::adjacent_find(first, words.end(), is_apart);
 		const std::span<WrittenWord> run(first, last == words.end() ? last : last + 1);
-		const bool is_name =
-			std::ranges::any_of(run, [](const WrittenWord &word) { return word.joint == "_" || word.joint == "@"; });
+		const bool is_name = std::ranges::any_of(run, [text](const WrittenWord &word) {
+			return word.joint == "@" || std::string_view(text.data(), word.source.data()).ends_with('_');
+		});
 		for (WrittenWord &word : run)
 			word.is_in_name = is_name && !word.is_dropped;
 		first += std::ssize(run);
@@ -86,7 +87,7 @@ void PhraseFinder::add_text(std::string_view text, uint32_t name)
 		words.back().whole = copy_to(arena_, as_prefix(words.back().whole));
 	texts_.push_back({name, words, ends_with_prefix});
 	most_words_ = std::max(most_words_, static_cast<uint32_t>(words.size()));
-	mark_names(words);
+	mark_names(words, text);
 	needs_whole_words_ = needs_whole_words_ || ends_with_prefix || std::ranges::any_of(words, &WrittenWord::is_in_name);
 }
 
@@ -117,6 +118,9 @@ bool PhraseFinder::may_find_in(std::string_view step) const
 		step.size() > kLongestStep || !has_ascii_words(plain, step))
 		return true;
 	return std::ranges::any_of(texts_, [step](const Words &text) {
+		const auto lacks_joint = [step](const WrittenWord &word) { return step.find(word.joint) == step.npos; };
+		if (text.matched == 0 && std::ranges::any_of(text.words, lacks_joint))
+			return false;
 		uint32_t matched = 0;
 		auto goes_on = [&](std::string_view word) {
 			matched = advanced(matched, [&](size_t place) { return text.may_fit(place, word); });
@@ -157,8 +161,8 @@ bool PhraseFinder::Words::fits(size_t place, const WrittenWord &word) const noex
 	if ((!wanted.signs.empty() && word.signs != wanted.signs) || (wanted.is_in_name && word.whole != wanted.whole))
 		return false;
 	return word.is_dropped == wanted.is_dropped &&
-		   (word.token == wanted.token ||
-			(word.is_dropped && place > 0 && !is_last && is_article(wanted.token) && is_article(word.token)));
+		   (word.token == wanted.token || (word.is_dropped && place > 0 && !is_last && wanted.joint.empty() &&
+										   is_article(wanted.token) && is_article(word.token)));
 }
 
 bool PhraseFinder::Words::may_fit(size_t place, std::string_view word) const noexcept

@@ -26,8 +26,14 @@ uint32_t seeded_hash(std::string_view bytes)
 constexpr char kStemMark = '\xfd';
 constexpr size_t kInflectionOverhead = 3;
 
-/* Empty if the inflection is damaged. */
-std::string_view stem_of(std::string_view inflection, char (&stem)[kWholeWordBytes])
+} /* namespace */
+
+std::string_view inflected_word(std::string_view inflection) noexcept
+{
+	return inflection.substr(1, inflection.find(kStemMark) - 1);
+}
+
+std::string_view stem_of(std::string_view inflection, char (&stem)[kWholeWordBytes]) noexcept
 {
 	const size_t mark = inflection.find(kStemMark);
 	if (inflection.size() > kWholeWordBytes || mark >= inflection.size() - 1)
@@ -35,8 +41,6 @@ std::string_view stem_of(std::string_view inflection, char (&stem)[kWholeWordByt
 	const size_t shared = inflection.substr(1, mark - 1).copy(stem, static_cast<uint8_t>(inflection[mark + 1]));
 	return {stem, shared + inflection.substr(mark + 2).copy(stem + shared, sizeof stem - shared)};
 }
-
-} /* namespace */
 
 /* Only the ends of a long token count, or hashing all prefixes of a word would take quadratic time. */
 uint32_t token_key(std::string_view token) noexcept
@@ -137,11 +141,11 @@ void WordSet::grow()
 void WordFilter::collect(std::string_view spelling, WordSet *found) const
 {
 	if (char bytes[kWholeWordBytes]; !inflections.empty() && has_short_prefix(spelling, inflections)) {
-		if (accept_inflected != nullptr && !accept_inflected(context, spelling.substr(1, spelling.find(kStemMark) - 1)))
+		if (accept_inflected != nullptr && !accept_inflected(context, inflected_word(spelling)))
 			return;
 		if (const std::string_view stem = stem_of(spelling, bytes);
 			!stem.empty() && !(stem.starts_with(prefix) && accept(context, stem)))
-			found->add(stem, 1);
+			found->add(keeps_inflections ? spelling : stem, 1);
 	} else if (spelling.size() <= kWholeWordBytes && has_short_prefix(spelling, prefix) && accept(context, spelling)) {
 		found->add(spelling, 1);
 	}

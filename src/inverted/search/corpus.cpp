@@ -320,7 +320,9 @@ void find_corpus_words(Oid index, const postings::WordFilter &filter, postings::
 		return find_all_words(part, filter, found);
 	if (may_select_indexed(part)) {
 		postings::WordSet all(pg::context_arena(CurrentMemoryContext));
-		find_all_words(open_corpus_part(index, CorpusKind::kTexts), filter, &all);
+		postings::WordFilter with_inflections = filter;
+		with_inflections.keeps_inflections = filter.accept_inflected != nullptr;
+		find_all_words(open_corpus_part(index, CorpusKind::kTexts), with_inflections, &all);
 		add_visible_words(part, filter, all, found);
 	}
 	close_corpus_part(part);

@@ -34,6 +34,19 @@ const char *statement_for_one_row(const CorpusPart &part, const TextLookup &look
 	return psprintf("%s LIMIT 1", statement);
 }
 
+/* A stem may be visible while the word by which a typo or a prefix has found it is hidden. Returns the kText that asks
+ * for that word, or nothing if the stem itself was found. The underscore makes it a name, which is compared whole. */
+std::string_view text_that_led_to(std::string_view spelling, const postings::WordFilter &filter)
+{
+	const auto written = [](const char *before, std::string_view word, const char *after) {
+		return psprintf("%s%.*s%s", before, static_cast<int>(word.size()), word.data(), after);
+	};
+	if (postings::is_inflection(spelling))
+		return written("_", postings::inflected_word(spelling), "");
+	const bool is_found_by_inflection = filter.accept_inflected == nullptr && !spelling.starts_with(filter.prefix);
+	return is_found_by_inflection ? written("", filter.prefix, "*") : "";
+}
+
 } /* namespace */
 
 void add_visible_words(const CorpusPart &part, const postings::WordFilter &filter, postings::WordSet &words,
@@ -49,19 +62,17 @@ void add_visible_words(const CorpusPart &part, const postings::WordFilter &filte
 	bm25::WeightedToken term = {};
 	bm25::TextQuery query = {
 		.terms = {&term, 1}, .parameters = text_parameters(part.index), .weights = field_weights(part.index)};
-	bm25::Condition both[] = {
-		{.kind = bm25::Condition::kToken},
-		{.kind = bm25::Condition::kText,
-		 .word = psprintf("%.*s*", static_cast<int>(filter.prefix.size()), filter.prefix.data())}};
+	bm25::Condition both[] = {{.kind = bm25::Condition::kToken}, {.kind = bm25::Condition::kText}};
 	const bm25::Condition with_inflection = {.kind = bm25::Condition::kAll, .first = both, .count = 2};
 	for (const Entry &entry : best) {
 		if (visible->entries().size() > bm25::kMostVariants)
 			break;
-		term = {words.spelling(entry), 1};
-		/* The stem may be visible while the longer word, by which a prefix has found it, is hidden. */
+		char stem[postings::kWholeWordBytes];
+		const std::string_view spelling = words.spelling(entry);
+		term = {postings::is_inflection(spelling) ? postings::stem_of(spelling, stem) : spelling, 1};
 		both[0].word = term.token;
-		query.match =
-			filter.accept_inflected == nullptr && !term.token.starts_with(filter.prefix) ? &with_inflection : nullptr;
+		both[1].word = text_that_led_to(spelling, filter);
+		query.match = both[1].word.empty() ? nullptr : &with_inflection;
 		lookup.run(statement, query, [&](HeapTuple, TupleDesc) { visible->add(term.token, entry.count); });
 	}
 }

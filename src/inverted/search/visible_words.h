@@ -9,7 +9,8 @@
 namespace vecext::inverted {
 
 /* Adds the most frequent of the words that occur in a row which the current user sees. It asks the table for each
- * one, so it stops after 256, or when it has enough for a query. The user needs SELECT on the indexed columns. */
+ * one, so it stops after 256, or when it has enough for a query. An inflection adds its stem. The user needs SELECT on
+ * the indexed columns. */
 void add_visible_words(const CorpusPart &part, const postings::WordFilter &filter, postings::WordSet &words,
 					   postings::WordSet *visible);
 
