@@ -67,6 +67,15 @@ settings=
 table half 1000 ""
 answers "halfvec" 0.95 64
 
+# ---- only negative examples
+
+table cosine 3000 ""
+farthest="SELECT id FROM items ORDER BY v <=> vecquery_best_score('{}'::vector[], ARRAY[make_vector(1, 256), make_vector(2, 256)]) LIMIT 10"
+is "$(sql "SET enable_seqscan = off; $farthest")" "$(sql "SET enable_indexscan = off; $farthest")" "the farthest rows are found"
+is "$(sql "SET enable_seqscan = off; EXPLAIN ANALYZE $farthest" | grep -c 'Strategy: exact')" 1 "by an exact search"
+is "$(sql "SET enable_seqscan = off; SET hnsw.ef_search = 40; EXPLAIN ANALYZE $farthest" | grep -c 'Strategy: exact')" 0 \
+	"unless an effort is set"
+
 # ---- scans that go on
 
 table euclid 1000 ""

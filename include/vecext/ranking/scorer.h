@@ -54,6 +54,9 @@ struct Scorer {
 	bool has_target() const noexcept { return kind == ScorerKind::kDiscover || kind == ScorerKind::kFeedback; }
 	uint32_t examples() const noexcept { return positives + negatives + (has_target() ? 1 : 0); }
 
+	/* Then the best rows are those farthest from the examples. */
+	bool only_repels() const noexcept { return positives == 0 && !has_target(); }
+
 	/* Whether the score is the sum of weight(i) times similarity i. */
 	bool is_weighted_sum() const noexcept { return kind == ScorerKind::kSumScores || kind == ScorerKind::kFeedback; }
 	double weight(uint32_t i) const noexcept

@@ -16,6 +16,7 @@ extern "C" {
 #include "hnsw/search/cosine_query.h"
 #include "hnsw/search/measure.h"
 #include "pg/snapshot_age.h"
+#include "types/vecquery.h"
 
 namespace vecext::hnsw {
 
@@ -36,6 +37,12 @@ uint32 kind_of_query(const IndexSearch *search)
 	const IndexedValue value = value_from_datum(format, search->given.value.value);
 	const uint32 kind = unindexed_kind(format, value);
 	return kind == 0 && float_norm_squared(format, value.value) > kMostNormSquaredOfQuery ? kUnindexedHuge : kind;
+}
+
+bool only_repels(const GraphQuery &query)
+{
+	return query.by_examples && !query.value.isnull &&
+		   types::scorer_of(types::vecquery_from(query.value.value)).only_repels();
 }
 
 /* From a query that is not long itself: three quarters of the least norm of a huge row, or a little less. */
@@ -141,6 +148,9 @@ ScanWants aim_search(IndexSearch *search, uint32 k, bool is_filtered)
 	}
 	search->curve = curve_kind_of(search->way);
 	search->aim = aim_of_search(reader.index, search->meta, search->curve, k, is_filtered);
+	/* Few edges lead to the farthest rows, so no walk reaches a target. */
+	if (search->aim.target.recall > 0 && only_repels(search->given))
+		search->aim.wants = {search->aim.wants.ef, IterativeScan::kOff, true};
 	measure_for_search(reader.index, search->meta, search->curve, search->aim.target);
 	return search->aim.wants;
 }
