@@ -2,6 +2,7 @@
  * aliases.cpp: see aliases.h.
  */
 #include <array>
+#include <new>
 
 #include "vecext/bounded_name.h"
 
@@ -29,7 +30,7 @@ struct ResolvedName {
 	const char *collection; /* null if the key may not see its name */
 	uint64 identity;
 	ResolvedName *next;
-	bool is_compared = false;
+	bool is_read = false, is_compared = false;
 };
 
 ResolvedName *resolved_names; /* in TopTransactionContext */
@@ -72,18 +73,33 @@ const char *text_in(const JsonbValue *object, const char *name)
 	return text && text->type == jbvString ? pnstrdup(text->val.string.val, text->val.string.len) : nullptr;
 }
 
-/* An unknown or forbidden name stands for itself, because its reads and writes will fail too. */
-ResolvedName resolve(const RemoteTable &table)
+ResolvedName as_itself(const RemoteTable &table)
 {
-	if (const ResolvedName *known = find_resolved(table))
-		return *known;
-	ResolvedName found = {table.endpoint.server, table.collection, table.collection,
-						  rows::identity_of(table.collection), resolved_names};
+	return {table.endpoint.server, table.collection, table.collection, rows::identity_of(table.collection), nullptr};
+}
+
+ResolvedName *keep(ResolvedName found)
+{
+	follow_transaction();
+	found.name = MemoryContextStrdup(TopTransactionContext, found.name);
+	found.collection = found.collection ? MemoryContextStrdup(TopTransactionContext, found.collection) : nullptr;
+	found.next = resolved_names;
+	resolved_names = new (MemoryContextAlloc(TopTransactionContext, sizeof(ResolvedName))) ResolvedName(found);
+	return resolved_names;
+}
+
+/* An unknown or forbidden name stands for itself, because its reads and writes will fail too. The transaction may yet
+ * create it, so that is not kept. */
+ResolvedName *resolve(const RemoteTable &table)
+{
+	if (ResolvedName *known = find_resolved(table))
+		return known;
+	ResolvedName found = as_itself(table);
 	if (OidIsValid(view_named(table, table.collection)))
-		return found;
+		return keep(found);
 	const Reply reply = try_request(table.endpoint, {"GET", psprintf("%s&points=false", rows_path(table))});
 	if (reply.sqlstate == ERRCODE_UNDEFINED_OBJECT || reply.sqlstate == ERRCODE_INSUFFICIENT_PRIVILEGE)
-		return found;
+		return new (palloc(sizeof(ResolvedName))) ResolvedName(found);
 	if (reply.sqlstate != 0)
 		raise_failure(reply);
 	const JsonbValue *description = result_of(reply.body);
@@ -94,19 +110,25 @@ ResolvedName resolve(const RemoteTable &table)
 	if (found.identity == rows::identity_of(table.collection))
 		plain_name_for(found.identity) = {found.server, found.identity,
 										  TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kPlainNameMilliseconds)};
-	follow_transaction();
-	found.name = MemoryContextStrdup(TopTransactionContext, found.name);
-	found.collection = found.collection ? MemoryContextStrdup(TopTransactionContext, found.collection) : nullptr;
-	auto *kept = static_cast<ResolvedName *>(MemoryContextAlloc(TopTransactionContext, sizeof(ResolvedName)));
-	return *(resolved_names = kept) = found;
+	return keep(found);
 }
 
-ResolvedName resolve_to_compare(const RemoteTable &table)
+ResolvedName *resolve_to_read(const RemoteTable &table)
 {
-	const ResolvedName found = resolve(table);
-	if (ResolvedName *kept = find_resolved(table))
-		kept->is_compared = true;
-	return found;
+	const ResolvedName itself = as_itself(table);
+	const PlainName &plain = plain_name_for(itself.identity);
+	const bool was_plain =
+		plain.server == itself.server && plain.identity == itself.identity && GetCurrentTimestamp() < plain.until;
+	ResolvedName *name = was_plain && !find_resolved(table) ? keep(itself) : resolve(table);
+	name->is_read = true;
+	return name;
+}
+
+uint64 identity_to_compare(const RemoteTable &table)
+{
+	ResolvedName *name = resolve(table);
+	name->is_compared = true;
+	return name->identity;
 }
 
 char *path_of(const RemoteTable &table, const ResolvedName *expected)
@@ -119,36 +141,35 @@ char *path_of(const RemoteTable &table, const ResolvedName *expected)
 
 bool is_same_collection(const RemoteTable &a, const RemoteTable &b)
 {
-	return a.endpoint.server == b.endpoint.server && (strcmp(a.collection, b.collection) == 0 ||
-													  resolve_to_compare(a).identity == resolve_to_compare(b).identity);
+	return a.endpoint.server == b.endpoint.server &&
+		   (strcmp(a.collection, b.collection) == 0 || identity_to_compare(a) == identity_to_compare(b));
 }
 
 Oid view_of_collection(const RemoteTable &table)
 {
 	const bool has_views =
 		strcmp(table.endpoint.name, kOwnServer) == 0 && OidIsValid(get_namespace_oid(kViewSchema, true));
-	return has_views ? view_named(table, resolve(table).collection) : InvalidOid;
+	return has_views ? view_named(table, resolve(table)->collection) : InvalidOid;
 }
 
 char *rows_path(const RemoteTable &table)
 {
-	return path_of(table, find_resolved(table));
+	const ResolvedName *known = find_resolved(table);
+	return path_of(table, known && (known->is_read || known->is_compared) ? known : nullptr);
 }
 
 /* An alias exists to be moved while clients search, so a transaction that only reads follows it. */
 char *rows_path_to_read(const RemoteTable &table)
 {
-	const uint64 identity = rows::identity_of(table.collection);
-	const PlainName &plain = plain_name_for(identity);
-	if (plain.server != table.endpoint.server || plain.identity != identity || plain.until < GetCurrentTimestamp())
-		resolve(table);
-	const ResolvedName *known = find_resolved(table);
-	return path_of(table, known && (known->is_compared || !all_write_targets().empty()) ? known : nullptr);
+	const ResolvedName *name = resolve_to_read(table);
+	return path_of(table, name->is_compared || !all_write_targets().empty() ? name : nullptr);
 }
 
-void forget_aliases()
+void forget_aliases(bool is_abort)
 {
 	resolved_names = nullptr;
+	if (is_abort) /* a plain name may have become an alias, and a retry must notice that */
+		plain_names = {};
 }
 
 } /* namespace vecext::foreign */

@@ -24,6 +24,6 @@ char *rows_path(const RemoteTable &table);
 char *rows_path_to_read(const RemoteTable &table);
 
 /* For transaction.h. */
-void forget_aliases();
+void forget_aliases(bool is_abort);
 
 } /* namespace vecext::foreign */

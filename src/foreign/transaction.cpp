@@ -32,7 +32,7 @@ void at_transaction_event(XactEvent event, void *)
 		send_pending_rows();
 	end_pending_writes(!is_ahead);
 	end_row_locks();
-	forget_aliases();
+	forget_aliases(event == XACT_EVENT_ABORT);
 	renew_all_plans(PlanSource::kWrapperForWrites);
 }
 

@@ -155,6 +155,23 @@ def test_own_writes_are_seen_under_every_name_of_a_collection(a):
     same(sql("EXECUTE named"), [("1", 6)])
 
 
+def test_a_collection_may_become_an_alias(a):
+    sql, other = Session(a), Session(a)
+    for name in ("earlier", "later"):
+        sql.create(name, vectors=DOT)
+    sql("CREATE SCHEMA moving; IMPORT FOREIGN SCHEMA qdrant LIMIT TO (earlier) FROM SERVER vecextd INTO moving")
+    sql("BEGIN; TABLE moving.earlier")
+    other("CALL qdrant_admin.drop_collection('earlier')")
+    other("CALL qdrant_admin.set_alias('earlier', 'later')")
+    sql("INSERT INTO moving.earlier (id) VALUES (1)")
+    sql.refuses("40001", "COMMIT", "`earlier` has moved")
+    sql("BEGIN; INSERT INTO moving.earlier (id) VALUES (2)")  # it has read nothing, so it follows the alias
+    other("CALL qdrant_admin.set_alias('earlier', 'named')")
+    sql("COMMIT; DROP SCHEMA moving CASCADE")
+    same((sql("SELECT id FROM qdrant.later"), sql("DELETE FROM qdrant.named WHERE id = 2")), ([], 1))
+    other("CALL qdrant_admin.drop_alias('earlier')")
+
+
 def test_own_writes_are_seen_with_a_token_for_two_aliases(a):
     token = signed_token("secret", access=[{"collection": name, "access": "rw"} for name in ("nick", "pet")])
     sql = application(a, "limited", f"url '{a.url}'")
