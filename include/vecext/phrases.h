@@ -10,6 +10,8 @@
  *   - The words of a name that has an underscore or an @ are compared whole, not by their stems.
  *   - If the text ends with a star, its last word is a prefix.
  *
+ * One of the kind kUnstemmed is a kText that compares all its words whole.
+ *
  * A condition of the kind kStopPrefix asks for a stopword that begins so. Words below the least length count as
  * stopwords.
  *
@@ -110,7 +112,7 @@ private:
 		bool may_fit(size_t place, std::string_view word) const noexcept;
 	};
 
-	void add_text(std::string_view text, uint32_t name);
+	void add_text(const postings::Condition &text, uint32_t name);
 
 	const filter::TextOptions *options_;
 	Arena arena_;

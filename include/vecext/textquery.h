@@ -32,7 +32,7 @@ inline constexpr size_t kMaxQueryBytes = size_t{1} << 20;
 inline constexpr uint32_t kMaxQueryTerms = 16'000;
 /* Phrases and prefixes together. Each takes a step for each token of a text. */
 inline constexpr uint32_t kMaxQueryPatterns = 256;
-/* Conditions of the kinds kText and kStopPrefix, which take several such steps. */
+/* Conditions on words as they are written, which take several such steps. */
 inline constexpr uint32_t kMaxQueryTexts = 64;
 inline constexpr uint32_t kMaxFields = 32, kMaxFieldWeight = 100;
 

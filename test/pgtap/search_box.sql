@@ -34,6 +34,7 @@ FROM unnest('{v1,v3}'::regclass[]) index, (VALUES
 	('2024-02-01', '2024-01-02', false), ('size_max', 'max_size', false), ('x.y.z', 'y.x.z', false),
 	('5, 1', '5.1', false), ('error code', 'error_code', false), ('RFC 1950', 'RFC-1950', true), ('5.1', '"5 1"', true),
 	('get_the_item', 'get_an_item', false), ('get_an_item', 'get_an_item', true), ('it is a fox', 'is_a', false),
+	('ann@mail.the.org', 'ann@mail.a.org', false), ('get the_file', '"get a_file"', false),
 	('max_files', 'max_file', false), ('Max_Files', 'max_files', true), ('ann@mail.examples.org', 'ann@mail.example.org', false),
 	('fox, red', 'red,fox', true), ('a well known fact', 'well-known', true), ('well-known', 'well-knwon', true),
 	('known well', 'well-known', false), ('10.2.0.1', '10.0.1*', false), ('10.0.15.2', '10.0.1*', true),

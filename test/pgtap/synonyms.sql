@@ -78,12 +78,15 @@ FROM (VALUES ('connecte*', true), ('connectiv*', false)) cases (typed, is_shown)
 CREATE INDEX inflected ON doc USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer_version": 3}'))
 	WITH (share_statistics = on);
 INSERT INTO doc VALUES (23, 'hunt', true), (24, 'hunting', false), (25, 'terminated', true);
-CREATE FUNCTION readers_corrections(typed text) RETURNS text SET role = box_reader
-RETURN websearch_to_textquery(typed, 'inflected', true, true)::text;
-SELECT is(readers_corrections(typed) LIKE stem, is_shown, 'and so does the typo ' || typed)
-FROM (VALUES ('huntign', '%"hunt"%', false), ('terminatde', '%"termin"%', true)) cases (typed, stem, is_shown);
+CREATE INDEX spaced ON doc USING inverted
+	(body text_bm25_ops (parameters = '{"language": "english", "tokenizer_version": 3, "tokenizer": "whitespace"}')) WITH (share_statistics = on);
+CREATE FUNCTION readers_corrections(typed text, index regclass) RETURNS text SET role = box_reader
+RETURN websearch_to_textquery(typed, index, true, true)::text;
+SELECT is(readers_corrections(typed, index) LIKE stem, is_shown, format('and so does the typo %s in %s', typed, index))
+FROM unnest('{inflected,spaced}'::regclass[]) index,
+	(VALUES ('huntign', '%"hunt"%', false), ('terminatde', '%"termin"%', true)) cases (typed, stem, is_shown);
 DROP FUNCTION readers_corrections;
-DROP INDEX inflected;
+DROP INDEX inflected, spaced;
 
 ALTER POLICY public_only ON doc USING (is_public = current_setting('box.tenant')::boolean);
 ALTER POLICY public_only ON same USING (is_public = current_setting('box.tenant')::boolean);

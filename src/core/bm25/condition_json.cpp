@@ -12,11 +12,12 @@ namespace vecext::bm25 {
 namespace {
 
 /* By Condition::Kind. */
-constexpr std::string_view kMatchNames[] = {"", "", "prefix", "phrase", "text", "stopword_prefix", "all", "any", "not"};
+constexpr std::string_view kMatchNames[] = {"",    "",    "prefix", "phrase", "text", "unstemmed", "stopword_prefix",
+											"all", "any", "not"};
 
 bool has_word(Condition::Kind kind)
 {
-	return kind == Condition::kPrefix || kind == Condition::kText || kind == Condition::kStopPrefix;
+	return kind == Condition::kPrefix || Condition{kind}.is_as_written();
 }
 
 class MatchReader {

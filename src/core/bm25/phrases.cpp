@@ -41,7 +41,7 @@ void mark_names(std::span<WrittenWord> words, std::string_view text)
 			return word.joint == "@" || std::string_view(text.data(), word.source.data()).ends_with('_');
 		});
 		for (WrittenWord &word : run)
-			word.is_in_name = is_name && !word.is_dropped;
+			word.is_in_name = is_name;
 		first += std::ssize(run);
 	}
 }
@@ -66,8 +66,8 @@ PhraseFinder::PhraseFinder(const filter::TextOptions &options, Arena arena) noex
 
 void PhraseFinder::add(const Condition &phrase, uint32_t name)
 {
-	if (phrase.kind == Condition::kText)
-		return add_text(phrase.word, name);
+	if (phrase.kind == Condition::kText || phrase.kind == Condition::kUnstemmed)
+		return add_text(phrase, name);
 	if (phrase.kind == Condition::kStopPrefix) {
 		const auto *word = new (arena_.allocate<WrittenWord>(1)) WrittenWord{
 			.token = phrase.word, .whole = phrase.word, .source = {}, .signs = {}, .joint = {}, .is_dropped = true};
@@ -78,17 +78,20 @@ void PhraseFinder::add(const Condition &phrase, uint32_t name)
 	most_words_ = std::max(most_words_, phrase.count);
 }
 
-void PhraseFinder::add_text(std::string_view text, uint32_t name)
+void PhraseFinder::add_text(const Condition &text, uint32_t name)
 {
-	const auto [words, ends_with_prefix] = words_of_text(*options_, text, arena_);
+	const auto [words, ends_with_prefix] = words_of_text(*options_, text.word, arena_);
 	if (words.empty())
 		return;
 	if (ends_with_prefix)
 		words.back().whole = copy_to(arena_, as_prefix(words.back().whole));
 	texts_.push_back({name, words, ends_with_prefix});
 	most_words_ = std::max(most_words_, static_cast<uint32_t>(words.size()));
-	mark_names(words, text);
-	needs_whole_words_ = needs_whole_words_ || ends_with_prefix || std::ranges::any_of(words, &WrittenWord::is_in_name);
+	mark_names(words, text.word);
+	for (WrittenWord &word : words) {
+		word.is_in_name = word.is_in_name || text.kind == Condition::kUnstemmed;
+		needs_whole_words_ = needs_whole_words_ || ends_with_prefix || (word.is_in_name && !word.is_dropped);
+	}
 }
 
 bool PhraseFinder::implies(const Condition &text, const Condition &phrase) const
@@ -158,10 +161,11 @@ bool PhraseFinder::Words::fits(size_t place, const WrittenWord &word) const noex
 		return false;
 	if (is_last && ends_with_prefix)
 		return (!wanted.is_dropped && word.token == wanted.token) || word.whole.starts_with(wanted.whole);
-	if ((!wanted.signs.empty() && word.signs != wanted.signs) || (wanted.is_in_name && word.whole != wanted.whole))
+	if ((!wanted.signs.empty() && word.signs != wanted.signs) ||
+		(wanted.is_in_name && !wanted.is_dropped && word.whole != wanted.whole))
 		return false;
 	return word.is_dropped == wanted.is_dropped &&
-		   (word.token == wanted.token || (word.is_dropped && place > 0 && !is_last && wanted.joint.empty() &&
+		   (word.token == wanted.token || (word.is_dropped && place > 0 && !is_last && !wanted.is_in_name &&
 										   is_article(wanted.token) && is_article(word.token)));
 }
 

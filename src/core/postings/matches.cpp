@@ -74,6 +74,7 @@ private:
 		case Condition::kPhrase:
 			return !keeps(doubt) || add_all(condition.parts(), doubt, bits);
 		case Condition::kText:
+		case Condition::kUnstemmed:
 		case Condition::kStopPrefix:
 			if (keeps(doubt))
 				std::fill_n(bits, words_, kAllBits);

@@ -34,17 +34,16 @@ const char *statement_for_one_row(const CorpusPart &part, const TextLookup &look
 	return psprintf("%s LIMIT 1", statement);
 }
 
-/* A stem may be visible while the word by which a typo or a prefix has found it is hidden. Returns the kText that asks
- * for that word, or nothing if the stem itself was found. The underscore makes it a name, which is compared whole. */
-std::string_view text_that_led_to(std::string_view spelling, const postings::WordFilter &filter)
+/* A stem may be visible while the word by which a typo or a prefix has found it is hidden. This asks for that word.
+ * It has no word if the stem itself was found. */
+bm25::Condition word_that_led_to(std::string_view spelling, const postings::WordFilter &filter)
 {
-	const auto written = [](const char *before, std::string_view word, const char *after) {
-		return psprintf("%s%.*s%s", before, static_cast<int>(word.size()), word.data(), after);
-	};
 	if (postings::is_inflection(spelling))
-		return written("_", postings::inflected_word(spelling), "");
-	const bool is_found_by_inflection = filter.accept_inflected == nullptr && !spelling.starts_with(filter.prefix);
-	return is_found_by_inflection ? written("", filter.prefix, "*") : "";
+		return {.kind = bm25::Condition::kUnstemmed, .word = postings::inflected_word(spelling)};
+	if (filter.accept_inflected != nullptr || spelling.starts_with(filter.prefix))
+		return {.kind = bm25::Condition::kText};
+	return {.kind = bm25::Condition::kText,
+			.word = psprintf("%.*s*", static_cast<int>(filter.prefix.size()), filter.prefix.data())};
 }
 
 } /* namespace */
@@ -71,7 +70,7 @@ void add_visible_words(const CorpusPart &part, const postings::WordFilter &filte
 		const std::string_view spelling = words.spelling(entry);
 		term = {postings::is_inflection(spelling) ? postings::stem_of(spelling, stem) : spelling, 1};
 		both[0].word = term.token;
-		both[1].word = text_that_led_to(spelling, filter);
+		both[1] = word_that_led_to(spelling, filter);
 		query.match = both[1].word.empty() ? nullptr : &with_inflection;
 		lookup.run(statement, query, [&](HeapTuple, TupleDesc) { visible->add(term.token, entry.count); });
 	}
