@@ -159,7 +159,8 @@ def test_statements_fetch_at_most_three_times_their_result_from_each_shard(sql):
 
 def test_payload_indexes_serve_plain_fields(sql, a, b, c):
     peers = [Session(peer) for peer in (a, b, c)]
-    partial = "SELECT count(*) FROM pg_indexes WHERE indexname ~ '_(irregular|null|empty)$' AND tablename ~ %s"
+    partial = """SELECT count(*) FROM pg_stat_user_indexes JOIN pg_index USING (indexrelid)
+        WHERE indisvalid AND indexrelname ~ '_(irregular|null|empty)$' AND relname ~ %s"""
     tables = f"^c{sql.one('SELECT number FROM qdrant_storage.collections WHERE name = %s', 'shop')}_"
     wait_until(
         lambda: sum(peer.one(partial, tables) for peer in peers) >= SHARDS * (len(INDEXES) + 7),
