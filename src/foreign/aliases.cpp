@@ -33,6 +33,9 @@ struct ResolvedName {
 	bool is_read = false, is_compared = false;
 };
 
+/* The identity of a name whose reads have followed its alias. No collection has it. */
+constexpr uint64 kMoved = 0;
+
 ResolvedName *resolved_names; /* in TopTransactionContext */
 
 /* Names that were no aliases a moment ago. Reads of these save the request. */
@@ -131,6 +134,12 @@ uint64 identity_to_compare(const RemoteTable &table)
 	return name->identity;
 }
 
+/* An alias exists to be moved while clients search, so a transaction that only reads follows it. */
+bool may_follow(const ResolvedName &name)
+{
+	return !name.is_compared && all_write_targets().empty();
+}
+
 char *path_of(const RemoteTable &table, const ResolvedName *expected)
 {
 	return psprintf("/collections/%s/rows?timeout=%d%s", percent_encoded(table.collection, "-_"),
@@ -158,11 +167,20 @@ char *rows_path(const RemoteTable &table)
 	return path_of(table, known && (known->is_read || known->is_compared) ? known : nullptr);
 }
 
-/* An alias exists to be moved while clients search, so a transaction that only reads follows it. */
 char *rows_path_to_read(const RemoteTable &table)
 {
 	const ResolvedName *name = resolve_to_read(table);
-	return path_of(table, name->is_compared || !all_write_targets().empty() ? name : nullptr);
+	return path_of(table, name->identity == kMoved && may_follow(*name) ? nullptr : name);
+}
+
+bool follow_moved_alias(const RemoteTable &table)
+{
+	ResolvedName *name = find_resolved(table);
+	if (!name || !may_follow(*name))
+		return false;
+	plain_name_for(name->identity) = {};
+	name->identity = kMoved;
+	return true;
 }
 
 void forget_aliases(bool is_abort)

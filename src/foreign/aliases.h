@@ -23,6 +23,10 @@ char *rows_path(const RemoteTable &table);
 /* The same for a read. It notes the collection, so that no write that follows from the read goes to another. */
 char *rows_path_to_read(const RemoteTable &table);
 
+/* Call it when a read gets 40001. True if the read may be repeated with a new path. Writes under that name then fail,
+ * even if the alias moves back. */
+bool follow_moved_alias(const RemoteTable &table);
+
 /* For transaction.h. */
 void forget_aliases(bool is_abort);
 

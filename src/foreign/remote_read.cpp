@@ -66,6 +66,12 @@ void put_additions(const Message &out, const TreeNeeds &needs, rows::Read kind, 
 	out.append(lists.empty() ? std::string_view("\0\0\0", 3) : lists);
 }
 
+char *path_of_read(const RemoteTable &table)
+{
+	return psprintf("%s&consistency=%s&target_recall=%.17g&raise_ef_search=%s", rows_path_to_read(table),
+					read_consistency, hnsw::hnsw_target_recall, hnsw::raises_ef_search() ? "true" : "false");
+}
+
 } /* namespace */
 
 int ReadColumns::add(std::string_view name, std::string_view type)
@@ -82,9 +88,7 @@ int ReadColumns::add(std::string_view name, std::string_view type)
 RemoteRead::RemoteRead(const ReadRequest &request)
 	: request_(request), memory_(CurrentMemoryContext),
 	  answer_memory_(AllocSetContextCreate(memory_, "vecext_fdw answer", ALLOCSET_DEFAULT_SIZES)),
-	  path_(psprintf("%s&consistency=%s&target_recall=%.17g&raise_ef_search=%s", rows_path_to_read(request.table),
-					 read_consistency, hnsw::hnsw_target_recall, hnsw::raises_ef_search() ? "true" : "false")),
-	  limit_(request.limit)
+	  path_(path_of_read(request.table)), limit_(request.limit)
 {
 	if (request.ids)
 		parts_ = request.kind == rows::Read::kNearest ? std::min<size_t>(request.ids->size(), 1)
@@ -162,7 +166,11 @@ void RemoteRead::fetch(rows::Read kind)
 	write_message(kind);
 	MemoryContextReset(answer_memory_);
 	MemoryContext before = MemoryContextSwitchTo(answer_memory_);
-	const Reply reply = try_request(request_.table.endpoint, {"POST", path_, message_.bytes()});
+	Reply reply = try_request(request_.table.endpoint, {"POST", path_, message_.bytes()});
+	if (reply.sqlstate == ERRCODE_T_R_SERIALIZATION_FAILURE && follow_moved_alias(request_.table)) {
+		path_ = MemoryContextStrdup(memory_, path_of_read(request_.table));
+		reply = try_request(request_.table.endpoint, {"POST", path_, message_.bytes()});
+	}
 	MemoryContextSwitchTo(before);
 	if (reply.sqlstate != 0 && request_.needs.is_new && reply.body.ends_with(rows::kUnknownVersion)) {
 		if (kind == rows::Read::kTextCounts)

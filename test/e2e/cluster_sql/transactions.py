@@ -151,6 +151,12 @@ def test_own_writes_are_seen_under_every_name_of_a_collection(a):
             same(sql.one("SELECT count(*) FROM nick"), Session(a).one("SELECT count(*) FROM qdrant.ledger"))
             sql("COMMIT")
         sql("CALL qdrant_admin.set_alias('nick', 'named')")
+    sql("BEGIN")
+    for name in ("named", "ledger", "named"):  # a write may rest on what any of these reads gave
+        Session(a)(f"CALL qdrant_admin.set_alias('nick', '{name}')")
+        sql("TABLE nick")
+    sql("INSERT INTO nick (id) VALUES (1)")
+    sql.refuses("40001", "COMMIT", "`nick` has moved")
     sql("DROP FOREIGN TABLE nick, pet")
     same(sql("EXECUTE named"), [("1", 6)])
 
