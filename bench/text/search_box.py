@@ -20,6 +20,8 @@ from bench.report.records import record, say
 
 IDENTIFIER = r"(?<![^\s(])[A-Za-z0-9]+(?:[-._@][A-Za-z0-9]+)+(?=[.,)]?(?:\s|$))"
 SEARCH_PAGE = ", all_words => true, typos => true"
+# The words of each are frequent, but seldom stand side by side.
+SHORT_PHRASES = ['"a package"', '"the the"', '"an library"', '"of to"', '"package a"', '"in files"', '"contains is"']
 
 
 class Cases:
@@ -105,6 +107,7 @@ def measure_cost(systems: dict[str, Vecext], cases: Cases, rounds: int) -> None:
         "a summary": ("", [summary for summary, _ in cases.summaries[: len(cases.words)]]),
         "a phrase": ("", [phrase for phrase in phrases if phrase not in thin]),
         "a phrase of stopwords and at most one token": ("", thin[:50]),
+        "a phrase with an article or a word of two letters": ("", SHORT_PHRASES),
         "three words with typos": (SEARCH_PAGE, others),
         "three stopwords, all required": (SEARCH_PAGE, [*stopwords, "to be or", "that will have", "who are you"]),
         "a misspelling": (SEARCH_PAGE, [word for word, _, _ in cases.misspellings[: len(cases.words)]]),

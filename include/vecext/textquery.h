@@ -167,17 +167,6 @@ enum class Pairs : uint8_t { kOmitted, kStored };
 /* The same condition with the pairs and the stopwords that an index stores. It is of no use to a TextMatcher. */
 Condition for_index(const Condition &condition, const filter::TextOptions &options, Pairs pairs, Arena arena);
 
-/* Tells which stopwords of a text or a phrase make a pair with a neighbour. Indexes store these, so the rule must never change. */
-class WordPairs {
-public:
-	/* The key of the word before, or 0 if the two make no such pair. */
-	uint32_t advance(std::string_view word, uint32_t key, bool is_dropped) noexcept;
-
-private:
-	uint32_t previous_key_ = 0;
-	size_t dropped_bytes_ = 0; /* of the word before; 0 if it is a token */
-};
-
 /* Turns one text into the vector that an index stores. From version 3 of the tokenizer on, it has keys for stopwords too.
  * They do not count in its length. */
 class TextVector {
@@ -204,8 +193,8 @@ private:
 	Pairs use_of_pairs_;
 	ArenaVector<uint32_t> pairs_;
 	uint32_t previous_key_ = 0; /* 0 before the first token */
+	uint32_t stopword_key_ = 0; /* of the word before; 0 if that is a token */
 	bool follows_ideograph_ = false;
-	WordPairs word_pairs_;
 };
 
 } /* namespace vecext::bm25 */

@@ -128,7 +128,7 @@ BEGIN
 END $$;
 SELECT matches(plan_of(format('SELECT FROM doc WHERE body @@ ask(%1$L, %2$L) ORDER BY body <#> ask(%1$L, %2$L) LIMIT 5', typed, index)),
 	format('"Rows Checked": %s,', rows), format('%s tests %s texts for %s', index, rows, typed))
-FROM (VALUES ('v1', '"more advanced"', 201), ('v3', '"more advanced"', 1), ('v1', 'to be or', 0), ('v3', 'to be or', 0), ('v3', '"of a"', 1),
+FROM (VALUES ('v1', '"more advanced"', 201), ('v3', '"more advanced"', 1), ('v1', 'to be or', 0), ('v3', 'to be or', 0), ('v3', '"of a"', 0),
 	('v3', '"other than"', 0)) cases (index, typed, rows);
 
 -- Stopwords neither make a count read texts, nor change a score.
@@ -148,6 +148,16 @@ SELECT matches(plan_of(format('SELECT count(*) FROM line WHERE body @@ ask(%L, %
 	format('"Actual Rows": %s[,.].*"Heap Fetches": %s[,}]', matches, texts), format('%s counts %s with %s texts', index, typed, texts))
 FROM (VALUES ('line_3', 'th*', 180, 0), ('line_3', 'be to', 181, 0), ('line_3', 'dog OR "to be"', 181, 91),
 	('line_1', 'th*', 90, 0), ('line_1', 'be to', 0, 0), ('line_1', 'dog OR "to be"', 90, 0)) cases (index, typed, matches, texts);
+
+-- A phrase reads only texts that have its words side by side, however short they are.
+CREATE TABLE blurb AS SELECT 'The tool is in a box of an old package, to keep' AS body FROM generate_series(1, 500);
+INSERT INTO blurb VALUES ('keep a package'), ('keep the package in it'), ('keep an package'), ('the the'), ('keep of the a package');
+CREATE INDEX blurb_3 ON blurb USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer_version": 3}'));
+VACUUM ANALYZE blurb;
+SELECT matches(plan_of(format('SELECT count(*) FROM blurb WHERE body @@ ask(%L, ''blurb_3'', false)', typed)),
+	format('"Actual Rows": %1$s[,.].*"Heap Fetches": %1$s[,}]', matches), format('%s reads only its %s matches', typed, matches))
+FROM (VALUES ('"a package"', 2), ('"an package"', 1), ('"keep the"', 1), ('"keep an package"', 3), ('"package in"', 1), ('"to package"', 0),
+	('"the the"', 1), ('"of the"', 1), ('"of a the package"', 1), ('"a tool"', 0)) cases (typed, matches);
 
 -- A phrase lies within one string of a payload.
 SELECT is(ARRAY[textquery_matches_strings(payload_strings(payload, 'a[].b'), query),

@@ -37,12 +37,30 @@ std::string spelling_of_dropped(const filter::TextOptions &options, std::string_
 	return std::string(1, postings::kStopwordMark).append(word.size() <= options.max_length ? word : "");
 }
 
-Condition pair_condition(uint32_t first, uint32_t second, Arena arena)
+/* One of the first tokens stands before one of the second. */
+Condition pair_condition(std::span<const Condition> firsts, std::span<const Condition> seconds, Arena arena)
 {
-	auto *keys = arena.allocate<Condition>(2);
-	keys[0] = {Condition::kKey, postings::pair_key(first, second)};
-	keys[1] = {Condition::kKey, postings::kAnyPairKey};
-	return {.kind = Condition::kAny, .first = keys, .count = 2};
+	auto *keys = arena.allocate<Condition>(firsts.size() * seconds.size() + 1);
+	uint32_t count = 0;
+	for (const Condition &first : firsts)
+		for (const Condition &second : seconds)
+			keys[count++] = {Condition::kKey, postings::pair_key(first.key, second.key)};
+	keys[count++] = {Condition::kKey, postings::kAnyPairKey};
+	return {.kind = Condition::kAny, .first = keys, .count = count};
+}
+
+/* What a text can have in the place of a phrase's word. Between two words, one article stands for another. */
+std::span<const Condition> choices_for(const filter::TextOptions &options, const WrittenWord &word, bool is_inner,
+									   Arena arena)
+{
+	std::span<const std::string_view> words = {&word.token, 1};
+	if (is_inner && word.is_dropped && is_article(word.token))
+		words = kArticles;
+	auto *choices = arena.allocate<Condition>(words.size());
+	std::ranges::transform(words, choices, [&](std::string_view token) {
+		return token_condition(word.is_dropped ? copy_to(arena, spelling_of_dropped(options, token)) : token);
+	});
+	return {choices, words.size()};
 }
 
 /* The query has the tokens of a kText beside it. The index can vouch only for a single stopword. */
@@ -51,16 +69,14 @@ Condition stopwords_of_text(const filter::TextOptions &options, std::string_view
 	const auto [words, ends_with_prefix] = words_of_text(options, text, arena);
 	ArenaVector<Condition> parts;
 	parts.init(arena, 0);
-	WordPairs neighbours;
+	std::span<const Condition> before;
 	for (size_t i = 0; i + (ends_with_prefix ? 1 : 0) < words.size(); i++) {
-		const WrittenWord &word = words[i];
-		const Condition token =
-			token_condition(word.is_dropped ? copy_to(arena, spelling_of_dropped(options, word.token)) : word.token);
-		if (const uint32_t first = neighbours.advance(word.token, token.key, word.is_dropped);
-			first != 0 && pairs == Pairs::kStored)
-			parts.push_back(pair_condition(first, token.key, arena));
-		if (word.is_dropped && !(i > 0 && i + 1 < words.size() && is_article(word.token)))
-			parts.push_back(token);
+		const std::span<const Condition> choices = choices_for(options, words[i], i > 0 && i + 1 < words.size(), arena);
+		if (pairs == Pairs::kStored && i > 0 && (words[i - 1].is_dropped || words[i].is_dropped))
+			parts.push_back(pair_condition(before, choices, arena));
+		if (words[i].is_dropped && choices.size() == 1)
+			parts.push_back(choices[0]);
+		before = choices;
 	}
 	if (words.size() == 1 && parts.size() == 1 && parts[0].word.size() > 1 && words[0].signs.empty() &&
 		!words[0].has_minus)
@@ -86,15 +102,6 @@ postings::VectorView vector_of_terms(std::span<const uint64_t> terms, uint32_t l
 
 } /* namespace */
 
-/* Within a phrase, one article stands for another. The shortest stopwords would add 8 % to an index if they made pairs with tokens. */
-uint32_t WordPairs::advance(std::string_view word, uint32_t key, bool is_dropped) noexcept
-{
-	constexpr size_t kLeastBesideToken = 3;
-	const size_t bytes = is_dropped ? word.size() : 0, before = std::exchange(dropped_bytes_, bytes);
-	const uint32_t own = is_dropped && is_article(word) ? 0 : key, previous = std::exchange(previous_key_, own);
-	return own != 0 && (std::min(before, bytes) > 0 || std::max(before, bytes) >= kLeastBesideToken) ? previous : 0;
-}
-
 Condition for_index(const Condition &condition, const filter::TextOptions &options, Pairs pairs, Arena arena)
 {
 	if (condition.kind == Condition::kText && indexes_all_words(options))
@@ -107,7 +114,7 @@ Condition for_index(const Condition &condition, const filter::TextOptions &optio
 	for (uint32_t i = 1; pairs == Pairs::kStored && condition.kind == Condition::kPhrase && i < condition.count; i++) {
 		const Condition &first = condition.first[i - 1], &second = condition.first[i];
 		if (!is_lone_ideograph(first.word) || !is_lone_ideograph(second.word))
-			parts.push_back(pair_condition(first.key, second.key, arena));
+			parts.push_back(pair_condition({&first, 1}, {&second, 1}, arena));
 	}
 	for (const Condition &part : condition.parts())
 		parts.push_back(for_index(part, options, pairs, arena));
@@ -153,7 +160,7 @@ Status TextVector::add(std::string_view step, uint32_t weight)
 	return Status::ok();
 }
 
-/* Takes the words that a phrase is compared with. */
+/* Takes the words that a phrase is compared with. Indexes store their pairs, so these rules must never change. */
 void TextVector::add_in_order(std::string_view word, bool is_dropped)
 {
 	const std::string spelling = is_dropped ? spelling_of_dropped(*options_, word) : "";
@@ -162,7 +169,8 @@ void TextVector::add_in_order(std::string_view word, bool is_dropped)
 	if (use_of_pairs_ == Pairs::kOmitted)
 		return;
 	const uint32_t key = token_key(is_dropped ? spelling : word);
-	add_pair(word_pairs_.advance(word, key, is_dropped), key);
+	const uint32_t stopword = std::exchange(stopword_key_, is_dropped ? key : 0);
+	add_pair(stopword == 0 && is_dropped ? previous_key_ : stopword, key);
 	if (is_dropped)
 		return;
 	if (!(follows_ideograph_ && is_lone_ideograph(word)))

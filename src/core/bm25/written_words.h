@@ -3,6 +3,7 @@
  */
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -24,9 +25,11 @@ inline bool is_digit(char c)
 /* Whether a word's joint belongs to a number or a name, as in 5.1 and size_max. */
 bool has_telling_joint(const filter::TextOptions &options, const WrittenWord &word) noexcept;
 
+inline constexpr std::string_view kArticles[] = {"a", "an", "the"};
+
 inline bool is_article(std::string_view word)
 {
-	return word == "a" || word == "an" || word == "the";
+	return std::ranges::count(kArticles, word) > 0;
 }
 
 /* Lower case gives a sigma its final form, although the word goes on. */

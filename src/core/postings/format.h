@@ -80,16 +80,11 @@ struct RunPageHeader {
 	uint32_t size; /* includes this header */
 };
 
-/* Followed by `count` places of 16 bits, `count` codes unless it is bare, and padding to an even size. */
+/* Followed by the postings (runs.h). */
 struct RunHeader {
 	uint16_t region;
 	uint16_t count;
 };
-
-constexpr uint32_t run_bytes(uint32_t count, Layout layout)
-{
-	return sizeof(RunHeader) + 2 * count + (layout == Layout::kBareRuns ? 0 : count + count % 2);
-}
 
 /* Followed by the words and then by the codes. */
 struct ColumnPageHeader {

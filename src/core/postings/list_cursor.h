@@ -7,11 +7,11 @@
 #pragma once
 
 #include <algorithm>
-#include <array>
 #include <bit>
 #include <cstdint>
 
 #include "core/postings/format.h"
+#include "core/postings/runs.h"
 #include "core/postings/source.h"
 
 namespace vecext::postings {
@@ -22,13 +22,6 @@ inline const uint8_t *end_of_codes(const ScoreKernels &kernels, const ColumnSlic
 	const ptrdiff_t bits = slice.is_full ? slice.count * kWordBits : kernels.count_bits(slice.words, slice.count);
 	return slice.codes + std::min(bits, slice.codes_end - slice.codes + 1);
 }
-
-/* Those of the longest bare run. */
-inline constexpr auto kBareCodes = [] {
-	std::array<uint8_t, kPageBytes / sizeof(uint16_t)> codes{};
-	codes.fill(kBareCode);
-	return codes;
-}();
 
 class ListCursor {
 public:
@@ -111,19 +104,21 @@ private:
 				offset_ + sizeof(RunHeader) > page.size)
 				return source.corrupt(block_, "a run begins outside its page");
 			const auto run = read_as<RunHeader>(content + offset_);
-			if (run.count == 0 || run.count > left_ || offset_ + run_bytes(run.count, layout_) > page.size)
-				return source.corrupt(block_, "the length of a run is invalid");
 			if (run.region < region || run.region >= regions_of(source.segment()))
 				return source.corrupt(block_, "the region of a run is invalid");
+			const RunFormat format(layout_, source.segment(), run.region);
+			if (run.count == 0 || run.count > left_ || offset_ + format.bytes(run.count) > page.size)
+				return source.corrupt(block_, "the length of a run is invalid");
 			position_ = run.region;
 			if (run.region > region)
 				return true;
-			const uint8_t *places = content + offset_ + sizeof run;
-			const uint8_t *codes =
-				layout_ == Layout::kBareRuns ? kBareCodes.data() : places + run.count * sizeof(uint16_t);
-			use(Run{reinterpret_cast<const uint16_t *>(places), codes, run.count});
+			uint16_t unpacked[kLongestBareRun];
+			const Run postings = format.read(content + offset_ + sizeof run, run.count, unpacked);
+			if (postings.count == 0)
+				return source.corrupt(block_, "the bits of a run do not match its length");
+			use(postings);
 			left_ -= run.count;
-			offset_ += run_bytes(run.count, layout_);
+			offset_ += format.bytes(run.count);
 		} while (left_ > 0 && offset_ < page.size);
 		block_ = page.next;
 		offset_ = sizeof page;

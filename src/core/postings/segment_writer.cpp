@@ -6,6 +6,7 @@
 #include <new>
 #include <numeric>
 
+#include "core/postings/runs.h"
 #include "core/postings/text_lengths.h"
 
 namespace vecext::postings {
@@ -102,25 +103,20 @@ void SegmentWriter::flush_region()
 
 void SegmentWriter::append_runs()
 {
-	const size_t code_bytes = list_.layout == Layout::kBareRuns ? 0 : 1;
+	const RunFormat format(list_.layout, segment_, region_);
 	for (uint32_t done = 0; done < buffered_;) {
-		if (run_size_ + run_bytes(1, list_.layout) > kPageBytes)
+		if (run_size_ + format.bytes(1) > kPageBytes)
 			write_run_page(pages_->allocate());
 		if (list_.block == kNoBlock) {
 			list_.block = run_block_;
 			list_.offset = static_cast<uint16_t>(run_size_);
 		}
-		/* The free space is even, so the padding always fits. */
-		const size_t count = std::min<size_t>(buffered_ - done, (kPageBytes - run_size_ - sizeof(RunHeader)) /
-																	(sizeof(uint16_t) + code_bytes));
+		const uint32_t count = std::min(buffered_ - done, format.capacity(kPageBytes - run_size_));
 		const RunHeader header = {static_cast<uint16_t>(region_), static_cast<uint16_t>(count)};
-		uint8_t *run = run_page_ + run_size_;
-		run_size_ += run_bytes(header.count, list_.layout);
-		run_page_[run_size_ - 1] = 0;
-		memcpy(run, &header, sizeof header);
-		memcpy(run + sizeof header, places_ + done, count * sizeof(uint16_t));
-		memcpy(run + sizeof header + count * sizeof(uint16_t), codes_ + done, count * code_bytes);
-		done += header.count;
+		memcpy(run_page_ + run_size_, &header, sizeof header);
+		format.write({places_ + done, codes_ + done, count}, run_page_ + run_size_ + sizeof header);
+		run_size_ += format.bytes(count);
+		done += count;
 	}
 }
 
