@@ -89,6 +89,27 @@ SELECT same(template, name) FROM (VALUES
 	('SELECT v <=> %1$L d FROM unit WHERE v <=> %1$L < 0.55 ORDER BY d LIMIT 100', 'and a bound on it')) t(template, name);
 DROP INDEX lists;
 
+-- Bounds on the distance
+CREATE TABLE ranged AS TABLE source;
+CREATE INDEX ON ranged (id);
+CREATE INDEX lists ON ranged USING inverted (v vector_cosine_ops);
+ANALYZE ranged;
+SELECT is(scan_of(filled(format('SELECT id FROM ranged WHERE v <=> %s < %s ORDER BY id DESC LIMIT 100', q, bound))) IS NOT NULL,
+	bound < 1, format('only a tight bound displaces another order: %s from %s', bound, q))
+FROM unnest('{0.1, 1.1}'::float8[]) bound, unnest('{%1$L, (SELECT %1$L::vector)}'::text[]) q;
+SELECT lives_ok($$EXPLAIN SELECT id FROM ranged WHERE v <=> '[1,2]' < 0.1$$, 'the sample ignores a query of other dimensions');
+SELECT cmp_ok((scan_of(filled('SELECT id FROM ranged WHERE v <=> %1$L < 0.55 AND tag + 0 = 41 ' || rest))->'Rows Checked')::int,
+	'<', 500, 'a bound ends the search although few rows pass the filter ' || rest)
+FROM unnest('{"", "ORDER BY v <=> %1$L LIMIT 10"}'::text[]) rest;
+SELECT cmp_ok(recall('SELECT v <=> %1$L FROM ranged WHERE v <=> %1$L < 0.55 AND id %% 7 = 0'), '>=', 0.98::float8, 'and finds them');
+SELECT is(ARRAY[scan->>'Strategy', (scan->'Actual Rows')::int::text], '{lists; exact over table, 6000}',
+	'a loose bound that the planner does not know falls back to the table')
+FROM scan_of(filled('SELECT id FROM ranged WHERE v <=> %1$L < (SELECT 1.5)')) scan;
+INSERT INTO ranged SELECT -id, tag, v FROM source WHERE id <= 200;
+SELECT is(count(*), 400::bigint, 'duplicates lie right at the bound, in lists and pending')
+FROM source a JOIN ranged b ON b.v <=> a.v <= 1e-7 WHERE a.id <= 200;
+DROP TABLE ranged;
+
 -- From here on, the index also serves searches that it cannot make cheaper.
 SET enable_seqscan = off;
 

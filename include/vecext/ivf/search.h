@@ -55,6 +55,8 @@ struct SearchOptions {
 	Care care = Care::kNone;
 	/* The graph distance of the last row wanted, in an earlier search. Entries within it are kept, whatever leads. */
 	float measured_limit = HUGE_VALF;
+	/* Rows that clearly lie beyond this graph distance are neither tested nor given. They can lead, which ends the scan. */
+	float max_distance = HUGE_VALF;
 	bool nulls_first = false, nan_first = false;
 	bool include_killed = false; /* for standbys, which cannot trust the hint */
 };

@@ -84,13 +84,13 @@ public:
 		while (status_.is_ok() && !kept_.empty() && kept_[0].lower < limit) {
 			std::ranges::pop_heap(kept_, has_greater_bound);
 			NearEntry &entry = kept_.back();
-			if (!entry.is_fine) {
+			if (!entry.is_fine && !is_out_of_range(entry)) {
 				refine(entry);
 				std::ranges::push_heap(kept_, has_greater_bound);
 				continue;
 			}
 			kept_.pop_back();
-			if (!is_surplus_copy(entry) && find_live_row(entry, found)) {
+			if (!is_out_of_range(entry) && !is_surplus_copy(entry) && find_live_row(entry, found)) {
 				found.bound = entry.lower;
 				return true;
 			}
@@ -109,7 +109,7 @@ public:
 	{
 		const bool is_last =
 			options_.care == Care::kCodes && (options_.measured_limit < HUGE_VALF || !(last_distance < HUGE_VALF));
-		return is_last || last_distance <= limit();
+		return is_last || std::min(last_distance, options_.max_distance) <= limit();
 	}
 
 	bool add_last_rows() override
@@ -192,6 +192,12 @@ private:
 		return status_.is_ok();
 	}
 
+	/* The margin is wider than for the order, because a search for duplicates has all its rows right at the bound. */
+	bool is_out_of_range(const NearEntry &entry) const
+	{
+		return entry.lower - (entry.upper - entry.lower) > options_.max_distance;
+	}
+
 	/* Near copies have equal codes too, so only their distances can tell. */
 	bool is_surplus_copy(const NearEntry &entry) const
 	{
@@ -204,7 +210,7 @@ private:
 	{
 		if (options_.care == Care::kCodes && !entry.is_fine && (!refine(entry) || !(entry.upper < limit())))
 			return status_.is_ok();
-		if (FoundRow found = {}; options_.care != Care::kNone) {
+		if (FoundRow found = {}; options_.care != Care::kNone && !is_out_of_range(entry)) {
 			if (!find_live_row(entry, found) || !test_->passes(found.row, found.place))
 				return false;
 			entry.has_passed = true;

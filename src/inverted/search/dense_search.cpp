@@ -60,6 +60,7 @@ public:
 			.effort = owner.effort_,
 			.care = owner.care_,
 			.measured_limit = measured_limit,
+			.max_distance = graph_distance(owner.options_.max_distance),
 			.nulls_first = owner.options_.order.nulls_first,
 			.nan_first = owner.options_.order.nan_first,
 			.include_killed = owner.include_killed_,
@@ -107,23 +108,25 @@ public:
 		return search_->status().is_ok();
 	}
 
-	float limit() const
-	{
-		const double last = nearest_.value().value;
-		if (query_ == nullptr)
-			return HUGE_VALF;
-		return query_->graph_distance(owner_->options_.by_cosine ? (last - 1) * owner_->query_length_ : last);
-	}
+	float limit() const { return graph_distance(nearest_.value().value); }
 
 	bool is_settled() const { return search_->is_settled(limit()); }
 	/* NULL and NaN may sort after all rows that were measured. */
 	bool measure_last_rows()
 	{
-		return nearest_.value().rank <= candidates::DistanceRank::kNumber || (search_->add_last_rows() && measure());
+		return nearest_.value().rank <= candidates::DistanceRank::kNumber ||
+			   std::isfinite(owner_->options_.max_distance) || (search_->add_last_rows() && measure());
 	}
 	const Status &status() const { return pending_status_.is_ok() ? search_->status() : pending_status_; }
 
 private:
+	float graph_distance(double distance) const
+	{
+		if (query_ == nullptr)
+			return HUGE_VALF;
+		return query_->graph_distance(owner_->options_.by_cosine ? (distance - 1) * owner_->query_length_ : distance);
+	}
+
 	bool may_pass(postings::Row row) override { return owner_->may_pass(row); }
 
 	bool passes(postings::Row row, const ivf::RowPlace &place) override

@@ -18,12 +18,13 @@ struct ShortlistOptions {
 	uint64 wanted; /* rows of the first batch, at least 1 */
 	candidates::NullOrder order = {};
 	bool is_filtered = false;
-	bool few_pass = false;                      /* may_pass() leaves no more rows than inverted.candidates asks for */
-	bool many_fail = false;                     /* test() may reject many rows that may_pass() leaves */
-	const candidates::Budget *budget = nullptr; /* only searches of dense vectors ask it */
-	Oid by_examples = InvalidOid;               /* the operator's function, if the query is a vecquery */
-	bool by_cosine = false;                     /* distances are those of <=>, because serves_cosine() holds */
-	bool seeks_farthest = false;                /* distances are those of <->, negated */
+	bool few_pass = false;                       /* may_pass() leaves no more rows than inverted.candidates asks for */
+	bool many_fail = false;                      /* test() may reject many rows that may_pass() leaves */
+	const candidates::Budget *budget = nullptr;  /* only searches of dense vectors ask it */
+	double max_distance = candidates::kInfinity; /* they may leave out farther rows, and NULL and NaN that sort last */
+	Oid by_examples = InvalidOid;                /* the operator's function, if the query is a vecquery */
+	bool by_cosine = false;                      /* distances are those of <=>, because serves_cosine() holds */
+	bool seeks_farthest = false;                 /* distances are those of <->, negated */
 };
 
 class ShortlistSearch : public candidates::CandidateSource {

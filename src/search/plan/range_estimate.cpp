@@ -1,14 +1,18 @@
 /*
  * range_estimate.cpp: see range_estimate.h.
  */
+#include <algorithm>
+
 #include "search/plan/range_estimate.h"
 
 extern "C" {
 #include "optimizer/optimizer.h"
 #include "parser/parsetree.h"
+#include "utils/lsyscache.h"
 #include "utils/rls.h"
 }
 
+#include "inverted/search/range_sample.h"
 #include "search/plan/query_level.h"
 #include "search/plan/search_goal.h"
 
@@ -32,7 +36,7 @@ bool may_read_all(PlannerInfo *root, Index relation)
 
 double estimate_share(PlannerInfo *root, const DistanceRange &range)
 {
-	if (!is_hnsw(range.form.index) || hides_rows(root) || !may_read_all(root, range.form.index->rel->relid))
+	if (!is_graph_or_lists(range.form.index) || hides_rows(root) || !may_read_all(root, range.form.index->rel->relid))
 		return hnsw::kUnknownShare;
 	Node *bound = estimate_expression_value(root, reinterpret_cast<Node *>(range.bound));
 	if (!IsA(bound, Const) || castNode(Const, bound)->constisnull)
@@ -40,8 +44,11 @@ double estimate_share(PlannerInfo *root, const DistanceRange &range)
 	const DistanceForm &form = range.form;
 	const double distance = (DatumGetFloat8(castNode(Const, bound)->constvalue) - form.offset) / form.scale;
 	/* A stable function is not called for the query: it may run an embedding model. */
-	return hnsw::sample_index(form.index->indexoid, form.by_cosine,
-							  IsA(form.query, Const) ? castNode(Const, form.query) : nullptr, distance);
+	const Const *query = IsA(form.query, Const) ? castNode(Const, form.query) : nullptr;
+	if (is_hnsw(form.index))
+		return hnsw::sample_index(form.index->indexoid, form.by_cosine, query, distance);
+	const auto share = inverted::sample_range(form.index->indexoid, get_opcode(form.ordering), query, distance);
+	return share ? std::max(*share, hnsw::kTightShare) : hnsw::kUnknownShare;
 }
 
 } /* namespace vecext::search */

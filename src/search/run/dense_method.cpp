@@ -79,7 +79,21 @@ private:
 		} else {
 			budget = estimates.rows * (kScannedRowCost + (tests - rejected) / std::max(tests, 1.0) * distance_cost());
 		}
-		return spent > std::max(budget, kLeastBudget);
+		return spent > std::max(budget, kLeastBudget) || measures_too_many();
+	}
+
+	/* Under a loose bound, or where all rows nearly tie, the codes rule few rows out. Each row then costs several times
+	 * as much as in a scan of the table. */
+	bool measures_too_many() const
+	{
+		constexpr double kFineCodeCost = 1000, kLeastBudget = 3e6;
+		const candidates::SearchStats &now = search_.stats;
+		const double spent =
+			static_cast<double>(now.fine_codes - before_.fine_codes) * kFineCodeCost +
+			static_cast<double>(now.distances - before_.distances) * (2 * test_cost() + distance_cost());
+		const double rows =
+			search_.strategy == Strategy::kSteered ? search_.bitmap.last_count : search_.query.estimates.rows;
+		return spent > std::max(rows * distance_cost(), kLeastBudget);
 	}
 
 	void explain_work(ExplainState *es) const override

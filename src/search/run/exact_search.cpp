@@ -203,6 +203,12 @@ void measure_by_operator(FilteredSearch &search)
 
 uint32 search_exactly(FilteredSearch &search, uint32 sought, const hnsw::IndexSearch *graph)
 {
+	/* Without an order, no row needs measuring or keeping, and EXISTS can end the scan early. */
+	if (search.strategy == Strategy::kTable && !search.query.spec.ordered) {
+		search.batch.table_scan = table_beginscan(search.table->relation, search.table->snapshot, 0, nullptr);
+		search.batch.complete = true;
+		return sought;
+	}
 	const Size room = Size{1024} * work_mem / (2 * sizeof(FilteredRow));
 	const auto kept = static_cast<uint32>(std::clamp<Size>(room, sought, kMaxSought));
 	search.batch.rows.clear();

@@ -21,7 +21,7 @@ void measure_by_operator(FilteredSearch &search);
 
 /* After begin_strategy(): fills the batch with the `sought` nearest rows, or with as many as work_mem has room for,
  * because the next batch reads everything anew. Returns that number. Without ScanQuery::by_operator, `graph`
- * measures them. */
+ * measures them. A scan of the table without an order is only begun, in Batch::table_scan. */
 uint32 search_exactly(FilteredSearch &search, uint32 sought, const hnsw::IndexSearch *graph);
 
 /* A whole exact strategy over an inverted index. Each call finds several times the rows that were returned. */

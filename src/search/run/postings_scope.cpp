@@ -9,16 +9,12 @@ namespace vecext::search {
 
 namespace {
 
-/* The form is at most one operation, so the margin covers its rounding. */
 void narrow_by_range(PostingsScope &scope, const ScanQuery &query, postings::Similarity similarity)
 {
 	const SearchSpec &spec = query.spec;
-	const double distance = (query.bound - spec.offset) / spec.scale;
-	const double magnitude = std::abs(query.bound) + std::abs(spec.offset) + std::numeric_limits<double>::min();
-	const double limit = distance + 1e-14 * magnitude / std::abs(spec.scale);
-	if (!std::isfinite(limit))
+	scope.max_distance = max_distance_of(query);
+	if (!std::isfinite(scope.max_distance))
 		return;
-	scope.max_distance = limit;
 	/* "score > 0" must not read all the rows that score exactly 0. */
 	const double disjoint = similarity == postings::Similarity::kCosine ? 1 : 0;
 	if (spec.strict && spec.scale * disjoint + spec.offset == query.bound)

@@ -5,6 +5,7 @@
  */
 #pragma once
 
+#include <cmath>
 #include <limits>
 
 #include "candidates/rescorer.h"
@@ -91,6 +92,18 @@ struct ScanQuery {
 inline bool passes_none(const ScanQuery &query)
 {
 	return (query.spec.ranged && (query.bound_is_null || query.is_null)) || (query.has_overlap && query.overlap.isnull);
+}
+
+/* No row beyond this distance passes the range. It is infinite without one. The form is at most one operation, so the
+ * margin covers its rounding. */
+inline double max_distance_of(const ScanQuery &query)
+{
+	const SearchSpec &spec = query.spec;
+	if (!spec.ranged)
+		return candidates::kInfinity;
+	const double magnitude = std::abs(query.bound) + std::abs(spec.offset) + std::numeric_limits<double>::min();
+	const double limit = (query.bound - spec.offset) / spec.scale + 1e-14 * magnitude / std::abs(spec.scale);
+	return std::isfinite(limit) ? limit : candidates::kInfinity;
 }
 
 struct ReturnedRows {

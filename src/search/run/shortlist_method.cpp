@@ -24,7 +24,7 @@ void ShortlistMethod::next_batch()
 		begin(search_.bitmap.source != nullptr ? choose_with_bitmap(search_.strategy == Strategy::kSteered)
 											   : Strategy::kTable);
 	} else if (stop != candidates::Stop::kNone) {
-		search_.batch.complete = true;
+		end_numbers();
 	} else if (search_.query.spec.ranged) {
 		apply_bound();
 	}
@@ -103,6 +103,7 @@ void ShortlistMethod::open_source(Strategy strategy)
 		.few_pass = steering != nullptr && few_pass(),
 		.many_fail = filter != nullptr && (steering == nullptr || plan.rest != nullptr || steering->lossy_pages > 0),
 		.budget = filter_strategy == kChooseStrategy && !seeks_nan_ ? this : nullptr,
+		.max_distance = max_distance_of(query),
 		.by_examples = plan.examples ? query.spec.function : InvalidOid,
 		.by_cosine = plan.by_cosine,
 	};
@@ -123,14 +124,15 @@ void ShortlistMethod::apply_bound()
 		return;
 	search_.batch.rows.clear();
 	if (!is_first)
-		end_range();
+		end_numbers();
 }
 
 /* NaN is greater than all numbers, so it passes a lower bound on a similarity. Those rows would have come last. */
-void ShortlistMethod::end_range()
+void ShortlistMethod::end_numbers()
 {
 	const SearchSpec &spec = search_.query.spec;
-	search_.batch.complete = seeks_nan_ || spec.scale > 0 || spec.nan_first || !source_->has_zero_rows();
+	search_.batch.complete =
+		!spec.ranged || seeks_nan_ || spec.scale > 0 || spec.nan_first || !source_->has_zero_rows();
 	if (search_.batch.complete)
 		return;
 	seeks_nan_ = true;

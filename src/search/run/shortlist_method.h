@@ -41,7 +41,7 @@ private:
 	void begin(Strategy strategy);
 	void open_source(Strategy strategy);
 	void apply_bound();
-	void end_range();
+	void end_numbers();
 
 	const char *index_part_;
 	const inverted::ShortlistSearch *source_ = nullptr;

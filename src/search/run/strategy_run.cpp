@@ -220,12 +220,6 @@ void search_all(FilteredSearch &search, GraphState &graph)
 	}
 	graph.resumption = Resumption::kNone;
 	hnsw::prepare_table_search(graph.index);
-	/* Without an order, no row needs measuring or keeping, and EXISTS can end the scan early. */
-	if (graph.choice.strategy == Strategy::kTable && !search.query.spec.ordered) {
-		search.batch.table_scan = table_beginscan(search.table->relation, search.table->snapshot, 0, nullptr);
-		search.batch.complete = true;
-		return;
-	}
 	graph.choice.sought = search_exactly(search, graph.choice.sought, graph.index);
 }
 
