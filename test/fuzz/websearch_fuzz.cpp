@@ -20,19 +20,24 @@ namespace {
 
 using fuzz::require;
 
-constexpr std::string_view kParameters[] = {
-	"{}",
-	R"({"language": "english"})",
-	R"({"tokenizer": "code"})",
-	R"({"tokenizer": "prefix"})",
-	R"({"tokenizer": "whitespace"})",
-	R"({"tokenizer": "multilingual"})",
-	R"({"tokenizer_version": 2, "language": "chinese"})",
-	R"({"tokenizer_version": 2, "language": "spanish", "ascii_folding": true})",
-	R"({"tokenizer_version": 3, "language": "english"})",
-	R"({"tokenizer_version": 3, "language": "french", "min_token_len": 3})",
-	R"({"tokenizer_version": 3, "language": "english", "tokenizer": "code"})",
-	R"({"tokenizer_version": 3, "language": "english", "tokenizer": "prefix"})"};
+constexpr std::string_view kParameters[] = {"{}",
+											R"({"language": "english"})",
+											R"({"tokenizer": "code"})",
+											R"({"tokenizer": "prefix"})",
+											R"({"tokenizer": "whitespace"})",
+											R"({"tokenizer": "multilingual"})",
+											R"({"tokenizer_version": 2, "language": "chinese"})",
+											R"({"tokenizer_version": 2, "language": "spanish", "ascii_folding": true})",
+											R"({"tokenizer_version": 3, "language": "english"})",
+											R"({"tokenizer_version": 3, "language": "french", "min_token_len": 3})",
+											R"({"tokenizer_version": 3, "language": "english", "tokenizer": "code"})",
+											R"({"tokenizer_version": 3, "language": "english", "tokenizer": "prefix"})",
+											R"({"tokenizer_version": 3})"};
+
+size_t parameters_of(uint8_t options)
+{
+	return options < 0xe0 ? options % 8 : options % 8 == 4 ? 12 : 8 + options % 4;
+}
 
 bool is_whole_utf8(std::string_view text)
 {
@@ -116,7 +121,7 @@ void search_one_text(uint8_t options, std::string_view input, Arena arena)
 {
 	const std::string_view typed = take_line(&input), text = take_line(&input);
 	filter::TextOptions tokens;
-	require(bm25::read_parameters(kParameters[options >= 0xe0 ? 8 + options % 4 : options % 8], arena, &tokens).is_ok(),
+	require(bm25::read_parameters(kParameters[parameters_of(options)], arena, &tokens).is_ok(),
 			"the parameters are valid");
 	compare_tokens(tokens, text);
 	bm25::TextVector counts(tokens, arena, bm25::Pairs::kStored);

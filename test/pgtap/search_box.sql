@@ -61,13 +61,27 @@ SELECT is(ARRAY[finds(body, typed, 'v1'), finds(body, typed, 'v3')], found::bool
 FROM (VALUES ('Lord of the Rings', 'of th*', '{f,t}'), ('a theory', 'th*', '{t,t}'), ('she won', 'won', '{f,t}'), ('to be', '"to be"', '{f,t}'),
 	('The Who', 'the who', '{f,t}'), ('willing', 'will', '{f,f}'), ('to be', 'fox OR "to be"', '{f,t}'), ('fox to be', 'fox "to be"', '{t,t}'),
 	('be to fox', 'fox "to be"', '{f,f}'), ('to be a fox', '-dog -"to be"', '{t,f}'), ('the', '-dog', '{f,t}'), ('...', '-dog', '{f,f}'),
-	('of an all', '"of the all"', '{f,t}'), ('é of the', '"of th*', '{f,t}'), ('pain', 'pine', '{t,f}')) cases (body, typed, found);
+	('of an all', '"of the all"', '{f,t}'), ('é of the', '"of th*', '{f,t}'), ('pain', 'pine', '{t,f}'),
+	('operating', 'open', '{t,f}'), ('locations', 'local', '{t,f}'), ('opens, oper', 'opre', '{t,t}'), ('python3', 'python', '{t,t}')) cases (body, typed, found);
 CREATE INDEX lengths ON doc USING inverted (body text_bm25_ops (parameters =
 	'{"language": "german", "tokenizer_version": 3, "ascii_folding": true, "min_token_len": 2, "max_token_len": 6}'));
 SELECT is(finds(body, typed, 'lengths'), is_found, format('with limits of length: %s in "%s"', typed, body))
 FROM (VALUES ('für', 'fü*', true), ('x', 'x', true), ('x y', '"y x"', false), ('Zugspitze', 'zugspitze', true), ('Matterhorn', 'zugspitze', false))
 	cases (body, typed, is_found);
 DROP INDEX lengths;
+
+CREATE INDEX bare ON doc USING inverted (body text_bm25_ops (parameters = '{"tokenizer_version": 3}'));
+SELECT is(finds(body, typed, 'bare'), is_found, format('without a language: %s in "%s"', typed, body))
+FROM (VALUES ('C book', 'C++', false), ('C++ book', 'C', false), ('C++ café', 'C++', true), ('C# book', 'book -C++', true),
+	('C# book', '"c# book"', true), ('ライブハウス', 'ライブラ*', false)) cases (body, typed, is_found);
+SELECT is(ARRAY(SELECT left(body, n) FROM generate_series(1, length(body)) n WHERE finds(body, left(body, n) || '*', 'bare') IS NOT TRUE),
+	'{}', 'no keystroke loses ' || body)
+FROM unnest('{ライブラリ, クライアント, ﾗｲﾌﾗｲﾝ, データベースサーバー, 共有ライブラリ, มหาวิทยาลัย}'::text[]) body;
+DROP INDEX bare;
+CREATE INDEX prefixes ON doc USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer": "prefix"}'));
+SELECT is(finds(body, typed, 'prefixes'), is_found, format('by prefixes: %s in "%s"', typed, body))
+FROM (VALUES ('tools for apps', 'tools for apps', true), ('a theory', 'the', true), ('a fox', 'the', false)) cases (body, typed, is_found);
+DROP INDEX prefixes;
 
 CALL hold('Vitamin C', 'at -40°C', '40 cars');
 SELECT is(hits(ask('-40°C', index, false)), '{at -40°C}', index || ': a unit belongs to its number') FROM unnest('{v1,v3}'::regclass[]) index;

@@ -33,6 +33,10 @@ inline bool is_inflection(std::string_view spelling) noexcept
 std::string_view inflected_word(std::string_view inflection) noexcept;
 std::string_view stem_of(std::string_view inflection, char (&stem)[kWholeWordBytes]) noexcept;
 
+/* An index for typos also has an inflection from a word to itself, which tells "open" from the mere stem "oper". This
+ * says whether such a word gets one. The rule must never change. */
+bool is_listed_as_own_stem(std::string_view token) noexcept;
+
 /* The spelling of a stopword begins with this byte, which UTF-8 lacks. So no token, prefix or typo finds it. */
 inline constexpr char kStopwordMark = '\xfc';
 

@@ -23,11 +23,13 @@ inline bool is_plain_ascii(std::string_view text)
 	return bits < 0x80;
 }
 
+/* From version 3 on, C++ and C# keep their signs. */
 inline bool has_ascii_words(const filter::TextOptions &options, std::string_view text)
 {
 	return options.tokenizer == filter::Tokenizer::kWord && options.lowercase && !options.turkic_case &&
 		   options.stemmer == nullptr && options.n_stopwords == 0 && options.min_length <= 1 &&
-		   options.max_length >= text.size() && is_plain_ascii(text);
+		   options.max_length >= text.size() && is_plain_ascii(text) &&
+		   (options.version < 3 || (text.find("++") == text.npos && text.find('#') == text.npos));
 }
 
 /* Calls add(token) while it returns true. False if it stopped. */

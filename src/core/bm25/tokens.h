@@ -21,6 +21,12 @@ inline bool indexes_all_words(const filter::TextOptions &options)
 	return options.version >= 3;
 }
 
+/* The tokens of `prefix` are only the beginnings of stems. */
+inline bool has_stems(const filter::TextOptions &options)
+{
+	return options.stemmer != nullptr && options.tokenizer != filter::Tokenizer::kPrefix;
+}
+
 /* Calls add(token) while it returns true. False if it stopped. The last two are as in filter::TokenVisitor. */
 template <class Add>
 bool for_each_token(const filter::TextOptions &options, std::string_view text, filter::TextSide side, Add add,

@@ -67,8 +67,7 @@ size_t Typos::allowed_in(std::string_view word) noexcept
 }
 
 Typos::Typos(std::string_view word, std::string_view token, const filter::TextOptions &options) noexcept
-	: word_(word), token_(token),
-	  has_stems_(options.stemmer != nullptr && options.tokenizer != filter::Tokenizer::kPrefix),
+	: word_(word), token_(token), has_stems_(has_stems(options)),
 	  stemmer_(has_stems_ && !indexes_all_words(options) ? options.stemmer : nullptr), characters_(word),
 	  edits_(allowed_in(word))
 {
@@ -150,10 +149,10 @@ bool Typos::is_guessed(std::string_view stem) const
 
 bool Typos::accepts_token(std::string_view token) const noexcept
 {
-	if (stemmer_ == nullptr)
-		return is_near(token) || token == token_;
 	if (token == token_)
 		return true;
+	if (stemmer_ == nullptr)
+		return is_near(token) && !(has_stems_ && postings::is_listed_as_own_stem(token));
 	if (token.size() + edits_ + 1 < characters_.count || is_too_foreign(token.substr(0, token.size() - 1)) ||
 		!characters_.is_within(edits_ + 1, Characters(token)))
 		return false;

@@ -4,6 +4,7 @@
  * The first build lists the open words. If the index or the synonyms had anything to add, a second one uses that.
  */
 #include <algorithm>
+#include <vector>
 
 #include "core/bm25/tokens.h"
 #include "core/bm25/web_items.h"
@@ -81,6 +82,8 @@ struct Unfinished {
 	std::string word;
 	std::string_view before, source;
 	bool may_be_dropped = false; /* once it is finished */
+	/* A dictionary may cut an unfinished word into pieces. These are the starts of those before `source`. */
+	std::vector<const char *> pieces;
 
 	Unfinished(const filter::TextOptions &options, std::string_view text)
 	{
@@ -89,6 +92,11 @@ struct Unfinished {
 		literal.n_stopwords = literal.min_length = 0;
 		std::string_view current;
 		auto keep = [&](std::string_view token) {
+			if (std::string_view rest = source; !rest.empty() && filter::is_cut_by_dictionary(take_character(rest)) &&
+												source.data() + source.size() >= current.data())
+				pieces.push_back(source.data());
+			else
+				pieces.clear();
 			word = as_prefix(token);
 			source = current;
 			return false;
@@ -139,6 +147,7 @@ private:
 	void add_phrase(std::string_view text, Conditions &group);
 	void add_implied_phrase(std::string_view text, Conditions &group);
 	void add_prefix(const Item &item, Conditions &group);
+	void add_longer_prefixes(const Item &item, Unfinished last, Conditions &any);
 	void add_completions(const Item &item, const Unfinished &last, Conditions &any);
 	void add_text(std::string_view text, Conditions &group, Condition::Kind kind = Condition::kText);
 	void add_tokenless(std::string_view text, Conditions &group, Condition::Kind kind = Condition::kText);
@@ -326,6 +335,13 @@ bool WebQuery::Builder::has_mistyped_word(std::string_view text)
 
 void WebQuery::Builder::add_words(const Item &item, std::string_view text, Conditions &parts)
 {
+	/* `prefix` keeps the stopwords of a query, although the texts have lost theirs. */
+	if (tokens_.tokenizer == filter::Tokenizer::kPrefix && query_.options_.all_words && !item.is_excluded &&
+		!item.follows_or && !item.precedes_or && !query_.has_only_stopwords_ &&
+		for_each_token(tokens_, text, TextSide::kDocument, [](std::string_view) { return false; })) {
+		lost_a_word = true;
+		return;
+	}
 	const uint32_t before = parts.size();
 	const bool has_typos = query_.options_.typos && !item.is_excluded;
 	const TextSide side = needs_all(item) ? TextSide::kQuery : TextSide::kQueryForms;
@@ -447,7 +463,29 @@ void WebQuery::Builder::add_prefix(const Item &item, Conditions &group)
 		add_joined(Condition::kAny, any, all);
 	if (has_neighbours && !all.empty())
 		add_text(item.text.substr(start - text.data()), all);
-	add_joined(Condition::kAll, all, group);
+	Conditions readings = new_list();
+	add_joined(Condition::kAll, all, readings);
+	if (!readings.empty())
+		add_longer_prefixes(item, last, readings);
+	add_joined(Condition::kAny, readings, group);
+}
+
+/* ライブラ is cut into ライブ and ラ, but it is on the way to the one word ライブラリ. */
+void WebQuery::Builder::add_longer_prefixes(const Item &item, Unfinished last, Conditions &any)
+{
+	constexpr size_t kMostPieces = 8, kLongestItem = 1000;
+	if (item.text.size() > kLongestItem)
+		return;
+	for (size_t i = 0; i < std::min(last.pieces.size(), kMostPieces) && patterns_ < kMostImpliedPhrases; i++) {
+		last.source = {last.pieces[last.pieces.size() - 1 - i], last.source.data() + last.source.size()};
+		last.word = last.source;
+		if (tokens_.version > 1)
+			filter::normalize_word(tokens_, &last.word);
+		Conditions all = cut({item.text.data(), last.source.data()}, TextSide::kQuery), completions = new_list();
+		add_completions(item, last, completions);
+		add_joined(Condition::kAny, completions, all);
+		add_joined(Condition::kAll, all, any);
+	}
 }
 
 /* The word may also be whole already. "hunti" is on the way to "hunting", but has passed the stem. */
@@ -524,8 +562,7 @@ template <class Use> void WebQuery::Builder::for_each_word(std::string_view text
 		cut_bytes_ += token.size();
 		return ++cut_tokens_ <= kMostCutTokens && cut_bytes_ <= kMostCutBytes;
 	};
-	const bool needs_whole =
-		query_.options_.typos && tokens_.stemmer != nullptr && tokens_.tokenizer != filter::Tokenizer::kPrefix;
+	const bool needs_whole = query_.options_.typos && has_stems(tokens_);
 	if (!text.empty())
 		for_each_token(tokens_, text, side, add, needs_whole ? &unstemmed : nullptr);
 }

@@ -261,6 +261,12 @@ bool is_of_spaced_word(char32_t character) noexcept
 	return writing == Writing::kSpaced || writing == Writing::kMark;
 }
 
+bool is_cut_by_dictionary(char32_t character) noexcept
+{
+	const Writing writing = writing_of(character);
+	return writing == Writing::kUnspaced || writing == Writing::kKatakana;
+}
+
 void normalize_word(const TextOptions &options, std::string *word)
 {
 	if (options.turkic_case || !is_ascii(*word)) {

@@ -35,6 +35,9 @@ bool visit_by_script(const TextOptions &options, std::string_view text, TextSide
 /* Whether the character can be part of a word in a script that puts blanks between its words. */
 bool is_of_spaced_word(char32_t character) noexcept;
 
+/* Whether it is a letter of a script whose documents a dictionary cuts into words. */
+bool is_cut_by_dictionary(char32_t character) noexcept;
+
 /* Brings a word into NFKC, without invisible characters, and into lower case if the options say so. */
 void normalize_word(const TextOptions &options, std::string *word);
 

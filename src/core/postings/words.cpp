@@ -42,6 +42,18 @@ std::string_view stem_of(std::string_view inflection, char (&stem)[kWholeWordByt
 	return {stem, shared + inflection.substr(mark + 2).copy(stem + shared, sizeof stem - shared)};
 }
 
+/* Words with digits are seldom stemmed, and no typo leads to a word of two characters. So those need no entry. */
+bool is_listed_as_own_stem(std::string_view token) noexcept
+{
+	size_t characters = 0;
+	for (const char byte : token) {
+		if (byte >= '0' && byte <= '9')
+			return false;
+		characters += (byte & 0xc0) != 0x80 ? 1 : 0;
+	}
+	return characters > 2 && token.size() + kInflectionOverhead <= kWholeWordBytes;
+}
+
 /* Only the ends of a long token count, or hashing all prefixes of a word would take quadratic time. */
 uint32_t token_key(std::string_view token) noexcept
 {
@@ -103,7 +115,7 @@ void WordSet::add_token(std::string_view token, uint64_t count)
 bool WordSet::add_inflection(std::string_view word, std::string_view stem, bool for_typos)
 {
 	const size_t shared = std::ranges::mismatch(word, stem).in1 - word.begin(), before = entries_.size();
-	const bool is_needed = for_typos ? word != stem : shared + 1 < word.size();
+	const bool is_needed = for_typos ? word != stem || is_listed_as_own_stem(word) : shared + 1 < word.size();
 	stem.remove_prefix(shared);
 	if (!is_needed || word.size() + stem.size() + kInflectionOverhead > kWholeWordBytes)
 		return false;

@@ -81,6 +81,9 @@ Relation open_readable(Oid oid)
 PayloadIndex open_payload_index(Oid oid)
 {
 	const char *name = get_rel_name(oid);
+	if (get_rel_relkind(oid) == RELKIND_PARTITIONED_INDEX)
+		ereport(ERROR, errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("index \"%s\" is partitioned", name),
+				errhint("Name the index of a partition, or use payload_match() in an ordinary query."));
 	if (get_rel_relkind(oid) != RELKIND_INDEX)
 		ereport(ERROR, errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("\"%s\" is not an index", name ? name : "-"));
 	LockRelationOid(IndexGetRelation(oid, false), AccessShareLock);
