@@ -66,17 +66,19 @@ FROM (VALUES ('Lord of the Rings', 'of th*', '{f,t}'), ('a theory', 'th*', '{t,t
 CREATE INDEX lengths ON doc USING inverted (body text_bm25_ops (parameters =
 	'{"language": "german", "tokenizer_version": 3, "ascii_folding": true, "min_token_len": 2, "max_token_len": 6}'));
 SELECT is(finds(body, typed, 'lengths'), is_found, format('with limits of length: %s in "%s"', typed, body))
-FROM (VALUES ('für', 'fü*', true), ('x', 'x', true), ('x y', '"y x"', false), ('Zugspitze', 'zugspitze', true), ('Matterhorn', 'zugspitze', false))
+FROM (VALUES ('für', 'fü*', true), ('Tee für zwei', 'tee fur zwei', true), ('Tee fur zwei', '"tee für zwei"', true),
+	('Tee für zwei', 'tee fu*', true), ('x', 'x', true), ('x y', '"y x"', false), ('Zugspitze', 'zugspitze', true), ('Matterhorn', 'zugspitze', false))
 	cases (body, typed, is_found);
 DROP INDEX lengths;
 
 CREATE INDEX bare ON doc USING inverted (body text_bm25_ops (parameters = '{"tokenizer_version": 3}'));
 SELECT is(finds(body, typed, 'bare'), is_found, format('without a language: %s in "%s"', typed, body))
 FROM (VALUES ('C book', 'C++', false), ('C++ book', 'C', false), ('C++ café', 'C++', true), ('C# book', 'book -C++', true),
-	('C# book', '"c# book"', true), ('ライブハウス', 'ライブラ*', false)) cases (body, typed, is_found);
+	('C# book', '"c# book"', true), ('ライブハウス', 'ライブラ*', false), ('ウェブブラウザ', 'ブラウザ', true),
+	('メールクライアント', 'クライアント', true), ('サーバ', 'サーバー', true), ('ブラウス', 'ブラウザ', false)) cases (body, typed, is_found);
 SELECT is(ARRAY(SELECT left(body, n) FROM generate_series(1, length(body)) n WHERE finds(body, left(body, n) || '*', 'bare') IS NOT TRUE),
 	'{}', 'no keystroke loses ' || body)
-FROM unnest('{ライブラリ, クライアント, ﾗｲﾌﾗｲﾝ, データベースサーバー, 共有ライブラリ, มหาวิทยาลัย}'::text[]) body;
+FROM unnest('{ライブラリ, クライアント, ﾗｲﾌﾗｲﾝ, データベースサーバー, 共有ライブラリ, プラグイン, カーネルコード, มหาวิทยาลัย, ไม่รองรับ}'::text[]) body;
 DROP INDEX bare;
 CREATE INDEX prefixes ON doc USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer": "prefix"}'));
 SELECT is(finds(body, typed, 'prefixes'), is_found, format('by prefixes: %s in "%s"', typed, body))

@@ -4,7 +4,6 @@
  * The first build lists the open words. If the index or the synonyms had anything to add, a second one uses that.
  */
 #include <algorithm>
-#include <vector>
 
 #include "core/bm25/tokens.h"
 #include "core/bm25/web_items.h"
@@ -82,8 +81,7 @@ struct Unfinished {
 	std::string word;
 	std::string_view before, source;
 	bool may_be_dropped = false; /* once it is finished */
-	/* A dictionary may cut an unfinished word into pieces. These are the starts of those before `source`. */
-	std::vector<const char *> pieces;
+	std::string_view run;        /* the adjoining words up to `source`, if a dictionary has cut them */
 
 	Unfinished(const filter::TextOptions &options, std::string_view text)
 	{
@@ -92,11 +90,11 @@ struct Unfinished {
 		literal.n_stopwords = literal.min_length = 0;
 		std::string_view current;
 		auto keep = [&](std::string_view token) {
-			if (std::string_view rest = source; !rest.empty() && filter::is_cut_by_dictionary(take_character(rest)) &&
-												source.data() + source.size() >= current.data())
-				pieces.push_back(source.data());
-			else
-				pieces.clear();
+			std::string_view rest = current;
+			const bool is_cut = !rest.empty() && filter::is_cut_by_dictionary(options, take_character(rest));
+			const bool goes_on = !run.empty() && run.data() + run.size() >= current.data();
+			run =
+				is_cut ? std::string_view(goes_on ? run.data() : current.data(), current.data() + current.size()) : "";
 			word = as_prefix(token);
 			source = current;
 			return false;
@@ -147,7 +145,7 @@ private:
 	void add_phrase(std::string_view text, Conditions &group);
 	void add_implied_phrase(std::string_view text, Conditions &group);
 	void add_prefix(const Item &item, Conditions &group);
-	void add_longer_prefixes(const Item &item, Unfinished last, Conditions &any);
+	void add_other_cuts(const Item &item, Unfinished last, Conditions &any);
 	void add_completions(const Item &item, const Unfinished &last, Conditions &any);
 	void add_text(std::string_view text, Conditions &group, Condition::Kind kind = Condition::kText);
 	void add_tokenless(std::string_view text, Conditions &group, Condition::Kind kind = Condition::kText);
@@ -466,24 +464,37 @@ void WebQuery::Builder::add_prefix(const Item &item, Conditions &group)
 	Conditions readings = new_list();
 	add_joined(Condition::kAll, all, readings);
 	if (!readings.empty())
-		add_longer_prefixes(item, last, readings);
+		add_other_cuts(item, last, readings);
 	add_joined(Condition::kAny, readings, group);
 }
 
-/* ライブラ is cut into ライブ and ラ, but it is on the way to the one word ライブラリ. */
-void WebQuery::Builder::add_longer_prefixes(const Item &item, Unfinished last, Conditions &any)
+/* A dictionary cuts a run differently once it is finished, so the last word may begin at any character. ไม่ร can be one
+ * word now, and is on the way to the two words of ไม่รองรับ. A short rest begins many words, so it must follow directly. */
+void WebQuery::Builder::add_other_cuts(const Item &item, Unfinished last, Conditions &any)
 {
-	constexpr size_t kMostPieces = 8, kLongestItem = 1000;
-	if (item.text.size() > kLongestItem)
+	constexpr size_t kLongestWord = 48, kLongestItem = 1000, kShortRest = 6; /* bytes */
+	if (item.text.size() > kLongestItem ||
+		(tokens_.version == 1 && tokens_.tokenizer != filter::Tokenizer::kMultilingual) ||
+		tokens_.tokenizer == filter::Tokenizer::kWhitespace || tokens_.tokenizer == filter::Tokenizer::kCode)
 		return;
-	for (size_t i = 0; i < std::min(last.pieces.size(), kMostPieces) && patterns_ < kMostImpliedPhrases; i++) {
-		last.source = {last.pieces[last.pieces.size() - 1 - i], last.source.data() + last.source.size()};
+	if (last.run.size() > last.source.size()) /* the run may be finished too */
+		add_joined(Condition::kAll, cut(item.text, TextSide::kQuery), any);
+	const char *const usual = last.source.data();
+	for (std::string_view rest = last.run; !rest.empty() && patterns_ < kMostImpliedPhrases;) {
+		last.source = rest;
+		if (!filter::is_cut_by_dictionary(tokens_, take_character(rest)) || last.source.size() > kLongestWord ||
+			last.source.data() == usual)
+			continue;
 		last.word = last.source;
 		if (tokens_.version > 1)
 			filter::normalize_word(tokens_, &last.word);
 		Conditions all = cut({item.text.data(), last.source.data()}, TextSide::kQuery), completions = new_list();
 		add_completions(item, last, completions);
 		add_joined(Condition::kAny, completions, all);
+		if (const std::string before(last.run.data(), last.source.data());
+			!before.empty() && last.source.size() <= kShortRest && tokens_.tokenizer != filter::Tokenizer::kPrefix &&
+			cut(last.source, TextSide::kQuery).size() == 1)
+			add_text(copy_to(arena_, before + " " + std::string(last.source) + "*"), all);
 		add_joined(Condition::kAll, all, any);
 	}
 }

@@ -91,7 +91,7 @@ private:
 	{
 		normalize_word(options_, &token_);
 		keep_unstemmed();
-		if (is_stopword(token_))
+		if (is_stopword(token_) && !is_sought_without_accents(token_))
 			return visit_stopword();
 		std::string unaccented;
 		if (options_.stemmer && options_.ascii_folding && side_ != TextSide::kQuery && !is_ascii(token_)) {
@@ -103,6 +103,16 @@ private:
 		}
 		stem_and_fold(&token_);
 		return visit_stem(token_) || (!unaccented.empty() && unaccented != token_ && visit_stem(unaccented));
+	}
+
+	/* A query requires the token "fur", so from version 3 on a text keeps its "für". */
+	bool is_sought_without_accents(const std::string &stopword) const
+	{
+		if (options_.version < 3 || !options_.ascii_folding || is_ascii(stopword))
+			return false;
+		std::string folded = stopword;
+		fold_to_ascii(&folded);
+		return !is_stopword(folded);
 	}
 
 	bool visit_stopword()
