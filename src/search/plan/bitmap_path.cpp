@@ -2,12 +2,14 @@
  * bitmap_path.cpp: see bitmap_path.h.
  */
 #include <algorithm>
+#include <utility>
 
 #include "search/plan/bitmap_path.h"
 
 extern "C" {
 #include "optimizer/cost.h"
 #include "optimizer/restrictinfo.h"
+#include "utils/selfuncs.h"
 }
 
 #include "search/plan/list_conditions.h"
@@ -17,13 +19,13 @@ namespace vecext::search {
 
 namespace {
 
-BitmapHeapPath *cheapest_bitmap(List *paths)
+BitmapHeapPath *cheapest_bitmap(List *paths, Relids outer = nullptr)
 {
 	BitmapHeapPath *cheapest = nullptr;
 	ListCell *cell;
 	foreach (cell, paths) {
 		auto *path = static_cast<Path *>(lfirst(cell));
-		if (IsA(path, BitmapHeapPath) && PATH_REQ_OUTER(path) == nullptr &&
+		if (IsA(path, BitmapHeapPath) && bms_is_subset(PATH_REQ_OUTER(path), outer) &&
 			(cheapest == nullptr || path->total_cost < cheapest->path.total_cost))
 			cheapest = reinterpret_cast<BitmapHeapPath *>(path);
 	}
@@ -102,7 +104,7 @@ bool is_bitmap_of_use(const RelOptInfo *rel)
 	return rel->rows < kManyRows || rel->rows < rel->tuples * kMuch || !knows_values(rel);
 }
 
-BitmapHeapPath *new_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable)
+BitmapHeapPath *new_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable, Relids outer = nullptr)
 {
 	List *const paths = rel->pathlist, *const partial_paths = rel->partial_pathlist, *const indexes = rel->indexlist;
 	const bool indexscan = enable_indexscan, indexonlyscan = enable_indexonlyscan;
@@ -113,7 +115,7 @@ BitmapHeapPath *new_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable
 		rel->indexlist = usable;
 		enable_indexscan = enable_indexonlyscan = false;
 		create_index_paths(root, rel);
-		found = cheapest_bitmap(rel->pathlist);
+		found = cheapest_bitmap(rel->pathlist, outer);
 	}
 	PG_FINALLY();
 	{
@@ -179,6 +181,22 @@ void add_list_bitmaps(PlannerInfo *root, RelOptInfo *rel, List *usable, FilterPa
 	}
 }
 
+/* Whether a join bounds a column of the index from both sides. */
+bool has_joined_window(const Path *bitmap)
+{
+	if (!IsA(bitmap, IndexPath))
+		return false;
+	int previous = -1;
+	ListCell *cell;
+	foreach (cell, reinterpret_cast<const IndexPath *>(bitmap)->indexclauses) {
+		const IndexClause *clause = lfirst_node(IndexClause, cell);
+		if (bms_membership(clause->rinfo->clause_relids) == BMS_MULTIPLE &&
+			std::exchange(previous, clause->indexcol) == clause->indexcol)
+			return true;
+	}
+	return false;
+}
+
 } /* namespace */
 
 const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, RestrictInfo *join_keys)
@@ -194,6 +212,22 @@ const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const Restri
 	List *const usable = bitmap_indexes(root, rel, served);
 	paths->bitmap = own_bitmap_path(root, rel, usable);
 	add_list_bitmaps(root, rel, usable, paths);
+	return paths;
+}
+
+/* Such a bitmap is made for each outer row. That does not pay for a condition like a.id < b.id. */
+const FilterPaths *with_join_bitmap(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, Relids outer,
+									const FilterPaths *own)
+{
+	constexpr double kMostShare = 0.2;
+	BitmapHeapPath *joined =
+		enable_bitmapscan ? new_bitmap_path(root, rel, bitmap_indexes(root, rel, served), outer) : nullptr;
+	if (joined == nullptr ||
+		bitmap_rows(rel, joined) > kMostShare * (own->bitmap != nullptr ? bitmap_rows(rel, own->bitmap) : rel->tuples))
+		return own;
+	auto *paths = static_cast<FilterPaths *>(palloc(sizeof(FilterPaths)));
+	*paths = *own;
+	paths->bitmap = joined;
 	return paths;
 }
 
@@ -221,6 +255,9 @@ double bitmap_rows(const RelOptInfo *rel, const BitmapHeapPath *bitmap)
 	Cost cost;
 	Selectivity selectivity;
 	cost_bitmap_tree_node(bitmap->bitmapqual, &cost, &selectivity);
+	/* PostgreSQL takes two unknown bounds for a narrow range, except in a join. */
+	if (has_joined_window(bitmap->bitmapqual))
+		selectivity *= DEFAULT_RANGE_INEQ_SEL / (DEFAULT_INEQ_SEL * DEFAULT_INEQ_SEL);
 	return std::max(selectivity * rel->tuples, 1.0);
 }
 

@@ -28,6 +28,11 @@ struct FilterPaths {
 const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served,
 								RestrictInfo *join_keys);
 
+/* For a search that runs for each row of the `outer` relations: `own` with a bitmap by their join conditions, if that
+ * is much smaller. */
+const FilterPaths *with_join_bitmap(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, Relids outer,
+									const FilterPaths *own);
+
 /* The IndexOptInfos that an index scan or a bitmap scan reads. */
 List *indexes_of_path(const Path *path);
 

@@ -139,6 +139,13 @@ void cap_cost(Path *path, double share, Cost most)
 	path->total_cost = path->startup_cost + (most - path->startup_cost) / share;
 }
 
+/* A row in a range takes as long as dozens in a scan of the table. One hit among the 64 rows of a sample may be chance. */
+Cost cost_of_wide_range(const SearchGoal &goal)
+{
+	constexpr double kOneHit = 1.0 / 64, kOperatorsPerRow = 1600;
+	return (goal.reach - kOneHit) * goal.form.index->tuples * kOperatorsPerRow * cpu_operator_cost;
+}
+
 void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const FilterPaths &filter)
 {
 	const Path *plain = plain_scan(root, goal, path);
@@ -146,6 +153,8 @@ void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const Fi
 	const double reach = goal.two_queries ? 1 : goal.reach;
 	path->startup_cost = plain->startup_cost * kDiscount;
 	path->total_cost = path->startup_cost + (plain->total_cost - plain->startup_cost) * reach * kDiscount;
+	if (!goal.ordered)
+		path->total_cost = std::max(path->total_cost, cost_of_wide_range(goal));
 	if (goal.ranged && share <= 0)
 		path->startup_cost = path->total_cost;
 	if (share <= 0)

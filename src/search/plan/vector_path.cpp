@@ -330,8 +330,11 @@ List *paths_of(PlannerInfo *root, RelOptInfo *rel, const List *goals, RestrictIn
 			served = goal_at(cell)->overlap;
 			filter = filter_paths(root, rel, served, join_keys);
 		}
-		CustomPath *custom = make_vector_path(root, *goal_at(cell), *filter);
-		cost_vector_path(root, &custom->path, *goal_at(cell), *filter);
+		const SearchGoal &goal = *goal_at(cell);
+		const bool is_joined = !bms_is_subset(goal.outer, rel->lateral_relids);
+		const FilterPaths *bitmaps = is_joined ? with_join_bitmap(root, rel, served, goal.outer, filter) : filter;
+		CustomPath *custom = make_vector_path(root, goal, *bitmaps);
+		cost_vector_path(root, &custom->path, goal, *bitmaps);
 		paths = lappend(paths, custom);
 	}
 	return paths;

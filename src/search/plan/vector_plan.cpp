@@ -146,6 +146,21 @@ PlanQuals quals_of(const FilterPaths &paths, const List *clauses)
 	return plan;
 }
 
+/* Whether the range joins the only table of an EXISTS, so that its first row usually ends the search. */
+bool serves_exists(const PlannerInfo *root, const SearchGoal &goal)
+{
+	const RelOptInfo *rel = goal.form.index->rel;
+	if (!goal.all_rows || bms_is_subset(goal.outer, rel->lateral_relids))
+		return false;
+	ListCell *cell;
+	foreach (cell, root->join_info_list)
+		if (const SpecialJoinInfo *join = lfirst_node(SpecialJoinInfo, cell);
+			join->jointype == JOIN_SEMI &&
+			bms_equal(join->syn_righthand, IS_OTHER_REL(rel) ? rel->top_parent_relids : rel->relids))
+			return true;
+	return false;
+}
+
 FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &paths, List *tested)
 {
 	const RelOptInfo *rel = goal.form.index->rel;
@@ -153,7 +168,7 @@ FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const Fi
 	QualCost filter;
 	cost_qual_eval(&filter, quals_of(paths, tested).quals, root);
 	return {
-		.limit = rows_of_goal(root, goal),
+		.limit = serves_exists(root, goal) ? 1 : rows_of_goal(root, goal),
 		.ahead = rows_ahead(root),
 		.read = rows_read(root),
 		.rows = std::max(rel->tuples, 1.0),
@@ -176,7 +191,7 @@ SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &g
 		.strict = goal.ranged && goal.range.strict,
 		.scale = goal.ranged ? goal.range.form.scale : 1,
 		.offset = goal.ranged ? goal.range.form.offset : 0,
-		.all_rows = goal.all_rows,
+		.all_rows = goal.all_rows && !serves_exists(root, goal),
 		.may_miss = goal.may_miss,
 		.sorted_above = places_late_rows(root),
 		.function = get_opcode(goal.form.ordering),

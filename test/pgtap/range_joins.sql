@@ -1,0 +1,50 @@
+-- range_joins.sql: joins with a bound on the distance read about as many rows as their cheapest plan needs.
+SELECT no_plan();
+
+DO 'BEGIN PERFORM setseed(0.4); END';
+SET max_parallel_workers_per_gather = 0;
+SET jit = off;
+CREATE TABLE spot AS SELECT i AS id, i % 499 AS tenant,
+	ARRAY(SELECT sin((i % 150 + 1)::float8 * j * j) + 0.2 * random() FROM generate_series(1, 96) j)::vector(96) AS v
+	FROM generate_series(1, 15000) i;
+ALTER TABLE spot ADD PRIMARY KEY (id);
+CREATE INDEX ON spot (tenant);
+CREATE TABLE pick AS SELECT generate_series(1, 15000, 47) AS id;
+ANALYZE spot, pick;
+
+CREATE FUNCTION result(statement text, OUT rows text) LANGUAGE plpgsql
+AS $$ BEGIN EXECUTE format('SELECT array_agg(r ORDER BY r) FROM (%s) r', statement) INTO STRICT rows; END $$;
+CREATE FUNCTION exact(statement text) RETURNS text SET vecext.enable_filtered_scan = off RETURN result(statement);
+CREATE FUNCTION work(statement text, counter text) RETURNS int LANGUAGE plpgsql AS $$
+DECLARE
+	plan jsonb;
+BEGIN
+	EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || statement INTO plan;
+	RETURN jsonb_path_query_first(plan, 'strict $.** ? (@.Index == "near")') -> counter;
+END $$;
+
+-- Each row has 100 others within the distance 2.
+CREATE FUNCTION test_method(method text) RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE
+	pairs text := 'SELECT a.id AS a, b.id AS b FROM spot a JOIN spot b ON a.v <-> b.v < 2 AND %s WHERE a.id <= 10';
+	probe text := 'SELECT id FROM spot a WHERE id <= 10 AND EXISTS (SELECT FROM spot b WHERE a.v <-> b.v < 2 AND %s)';
+	query vector := (SELECT v FROM spot WHERE id = 1);
+	tenth float8 := (SELECT percentile_disc(0.12) WITHIN GROUP (ORDER BY v <-> query) FROM spot);
+BEGIN
+	EXECUTE format('CREATE INDEX near ON spot USING %s (v vector_l2_ops)', method);
+	RETURN QUERY SELECT is(result(statement), exact(statement), method || ': ' || statement)
+	FROM unnest(ARRAY[pairs, probe]) form, unnest(ARRAY['b.id BETWEEN a.id + 1 AND a.id + 149 + a.id % 2',
+		'b.id BETWEEN a.id AND a.id + 9000', 'b.tenant = a.tenant', 'b.id + 0 > 14850 + 2 * a.id - 5']) condition,
+		format(form, condition) statement;
+	RETURN NEXT cmp_ok(work(format(replace(pairs, '< 2', '< 0.1'), 'b.id BETWEEN a.id + 1 AND a.id + 20'), 'Rows Checked'), '<=', 200,
+		method || ' reads a window by its B-tree');
+	-- Lists measure all rows of so tight a cluster, even for the first one.
+	RETURN QUERY SELECT cmp_ok(work(format(probe, 'a.id <> b.id'), 'Rows Matched'), '<', 800, 'a graph ends an EXISTS early')
+	WHERE method = 'hnsw';
+	RETURN NEXT is(work(format('SELECT FROM spot JOIN pick USING (id) WHERE v <-> %L < %s', query, tenth), 'Searches'), NULL,
+		method || ' leaves a middling bound to a narrow join');
+	DROP INDEX near;
+END $$;
+SELECT test_method(method) FROM unnest('{hnsw,inverted}'::text[]) method;
+
+SELECT * FROM finish();
