@@ -151,7 +151,8 @@ char *path_of(const RemoteTable &table, const ResolvedName *expected)
 bool is_same_collection(const RemoteTable &a, const RemoteTable &b)
 {
 	return a.endpoint.server == b.endpoint.server &&
-		   (strcmp(a.collection, b.collection) == 0 || identity_to_compare(a) == identity_to_compare(b));
+		   (strcmp(a.collection, b.collection) == 0 ||
+			(identity_to_compare(a) == identity_to_compare(b) && identity_to_compare(a) != kMoved));
 }
 
 Oid view_of_collection(const RemoteTable &table)
@@ -159,6 +160,11 @@ Oid view_of_collection(const RemoteTable &table)
 	const bool has_views =
 		strcmp(table.endpoint.name, kOwnServer) == 0 && OidIsValid(get_namespace_oid(kViewSchema, true));
 	return has_views ? view_named(table, resolve(table)->collection) : InvalidOid;
+}
+
+void hold_to_collection(const RemoteTable &table)
+{
+	identity_to_compare(table);
 }
 
 char *rows_path(const RemoteTable &table)

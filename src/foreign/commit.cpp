@@ -15,6 +15,7 @@ extern "C" {
 #include "foreign/client.h"
 #include "foreign/own_tables.h"
 #include "foreign/remote_read.h"
+#include "foreign/row_locks.h"
 #include "pg/arena.h"
 
 namespace vecext::foreign {
@@ -27,7 +28,7 @@ struct SentRow {
 	const WriteTarget *target;
 	int64 place;
 
-	/* The rows of a target share batches. A point's guarded write comes before its insert. */
+	/* The rows of a target share batches. Guarded ones come first, so that a conflict leaves less written. */
 	auto rank() const
 	{
 		return std::tuple(target->collection_number, !target->form.is_guarded(), target->number, place);
@@ -65,23 +66,31 @@ public:
 	}
 
 private:
+	/* A point gets one write. The oldest version that the transaction has relied on guards it. */
 	void add(const PointHistory &point)
 	{
-		if (point.first == point.last)
+		const StoredVersion *locked = locked_version(point.last_target->remote, point.name);
+		if (point.first == point.last && !locked)
 			return sent_.push_back({point.first_target, point.first});
 		const PendingRow first = pending_row_at(point.first);
 		PointState state = final_state_of(point);
 		const WriteForm &began = first.target->form;
-		if (!began.is_guarded() && state.kind == rows::Write::kDelete)
+		StoredVersion read = {point.name, first.version, first.stamp};
+		if (locked && (!began.is_guarded() || locked->version < read.version))
+			read = *locked;
+		if (locked || began.is_guarded()) {
+			const bool replaces = state.kind == rows::Write::kInsert;
+			state.kind = replaces ? rows::Write::kUpdate : state.kind;
+			return append(*point.last_target, state, read, replaces);
+		}
+		if (state.kind == rows::Write::kDelete)
 			return in_doubt_.push_back(&point);
 		if (began.kind == rows::Write::kInsertNew)
 			state.kind = began.kind;
-		if (began.is_guarded() && state.kind == rows::Write::kInsert)
-			sent_.push_back({first.target, point.first});
-		append(*point.last_target, state, {point.name, first.version, first.stamp});
+		append(*point.last_target, state, read);
 	}
 
-	void append(const WriteTarget &model, const PointState &state, const StoredVersion &read)
+	void append(const WriteTarget &model, const PointState &state, const StoredVersion &read, bool replaces = false)
 	{
 		const Message columns, row;
 		row.field(view_of_id(read.point.id));
@@ -94,7 +103,8 @@ private:
 				columns.field(assignment.type);
 				row.field(assignment.value);
 			}
-		const WriteTarget *target = write_target_like(model, {state.kind, columns.bytes(), model.form.key_column});
+		const WriteTarget *target =
+			write_target_like(model, {state.kind, columns.bytes(), model.form.key_column, replaces});
 		sent_.push_back({target, end_of_pending_rows()});
 		add_pending_row(target, row.bytes());
 	}
@@ -128,6 +138,15 @@ private:
 	ArenaVector<SentRow> sent_;
 	ArenaVector<const PointHistory *> in_doubt_;
 };
+
+/* A bulk load after a DELETE is sent as it was written, because merging takes memory for each row. */
+bool may_insert_changed_points()
+{
+	constexpr int64 kMostBytes = 64 << 20;
+	const auto targets = all_write_targets();
+	const auto guarded = std::ranges::count_if(targets, &WriteForm::is_guarded, &WriteTarget::form);
+	return guarded > 0 && guarded < std::ssize(targets) && end_of_pending_rows() <= kMostBytes;
+}
 
 /* ---- sending ---- */
 
@@ -173,7 +192,7 @@ void send_batch(const WriteTarget &target, std::string_view batch, SendPass pass
 	MemoryContext before = MemoryContextSwitchTo(memory);
 	const bool had_sent = has_sent;
 	has_sent = !is_dry_run;
-	const char *path = psprintf("%s%s", rows_path(target.remote),
+	const char *path = psprintf("%s%s%s", rows_path(target.remote), target.form.replaces ? "&replace=true" : "",
 								is_dry_run                   ? "&dry_run=true"
 								: pass == SendPass::kChecked ? "&checked=true"
 															 : "");
@@ -226,13 +245,16 @@ void send_pending_rows()
 	for (const WriteTarget *target : all_write_targets())
 		refuse_own_locks(target->remote);
 	std::optional<std::span<const SentRow>> merged;
-	if (const std::span<const PointHistory> points = point_histories(); !points.empty()) {
+	if (const std::span<const PointHistory> points = point_histories(has_row_locks() || may_insert_changed_points());
+		!points.empty()) {
 		check_other_keys();
 		merged = WriteMerger().merge(points);
 	}
 	/* PostgreSQL would check after the rows are sent, and its 40001 would invite a second try. */
 	PreCommit_CheckForSerializationFailure();
 	for_each_batch(merged, [](const WriteTarget &target, std::string_view batch, bool is_only) {
+		if (!is_only)
+			hold_to_collection(target.remote);
 		send_batch(target, batch, is_only ? SendPass::kOnly : SendPass::kDryRun);
 	});
 	if (!has_sent)

@@ -147,7 +147,8 @@ const WriteTarget *find_or_add_target(Oid table, Oid user, const RemoteTable &re
 	const uint32 number = pending.targets.size();
 	WrittenCollection *collection = find_collection(remote);
 	collection = collection ? collection : new_collection(number);
-	const WriteForm kept = {form.kind, bytes_of(bytea_of(form.columns)), bytes_of(bytea_of(form.key_column))};
+	const WriteForm kept = {form.kind, bytes_of(bytea_of(form.columns)), bytes_of(bytea_of(form.key_column)),
+							form.replaces};
 	auto *target = static_cast<WriteTarget *>(palloc(sizeof(WriteTarget)));
 	*target = {table, user, make_remote(), kept, head_of_writes(kept), collection, number, collection->number};
 	pending.targets.push_back(target);
@@ -361,11 +362,11 @@ std::span<PointName> WrittenPoints::names(std::optional<std::span<const IdBytes>
 	return {found.begin(), found.end()};
 }
 
-std::span<PointHistory> point_histories()
+std::span<PointHistory> point_histories(bool is_needed)
 {
 	ArenaVector<PointHistory> all;
 	all.init(pg::context_arena(CurrentMemoryContext), 0);
-	if (pending.indexed > 0)
+	if (is_needed || pending.indexed > 0)
 		index_new_rows();
 	for (const PointChange &first : pending.changes)
 		if (first.previous == kNoChange) {

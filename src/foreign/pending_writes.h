@@ -19,6 +19,7 @@ struct WriteForm {
 	rows::Write kind;
 	std::string_view columns;    /* as in vecext/row_format.h, without their number */
 	std::string_view key_column; /* the name of the shard key; empty for none */
+	bool replaces = false;       /* an update that clears all other columns; only the COMMIT makes one */
 
 	bool operator==(const WriteForm &) const = default;
 	bool is_guarded() const { return kind == rows::Write::kUpdate || kind == rows::Write::kDelete; }
@@ -104,8 +105,8 @@ struct PointHistory {
 	const WriteTarget *first_target, *last_target;
 };
 
-/* Of all points, in the current memory context. Empty unless a read has followed a write. */
-std::span<PointHistory> point_histories();
+/* Of all points, in the current memory context. Unless `is_needed`, it is empty if no read has followed a write. */
+std::span<PointHistory> point_histories(bool is_needed);
 
 /* Rows that were added after that call do not count. */
 PointState final_state_of(const PointHistory &point);

@@ -2,6 +2,7 @@
  * remote_read.cpp: see remote_read.h.
  */
 #include <bit>
+#include <utility>
 
 #include "foreign/remote_read.h"
 
@@ -167,7 +168,9 @@ void RemoteRead::fetch(rows::Read kind)
 	MemoryContextReset(answer_memory_);
 	MemoryContext before = MemoryContextSwitchTo(answer_memory_);
 	Reply reply = try_request(request_.table.endpoint, {"POST", path_, message_.bytes()});
-	if (reply.sqlstate == ERRCODE_T_R_SERIALIZATION_FAILURE && follow_moved_alias(request_.table)) {
+	/* The rows of one read must come from one collection. */
+	if (!std::exchange(has_asked_, true) && reply.sqlstate == ERRCODE_T_R_SERIALIZATION_FAILURE &&
+		follow_moved_alias(request_.table)) {
 		path_ = MemoryContextStrdup(memory_, path_of_read(request_.table));
 		reply = try_request(request_.table.endpoint, {"POST", path_, message_.bytes()});
 	}

@@ -91,6 +91,7 @@ private:
 	std::string_view batch_;              /* the rows of the last answer */
 	rows::Reader unread_;
 	rows::Field cursor_;
+	bool has_asked_ = false;
 	uint64 count_ = 0;
 	bool is_last_ = false;
 

@@ -8,6 +8,7 @@ extern "C" {
 #include "utils/hsearch.h"
 }
 
+#include "foreign/aliases.h"
 #include "foreign/transaction.h"
 #include "pg/arena.h"
 
@@ -91,6 +92,22 @@ void lock_row(LockedTable *table, const StoredVersion &seen)
 		return;
 	*lock = {seen, GetCurrentSubTransactionId(), false};
 	table->in_order.push_back(lock);
+}
+
+bool has_row_locks()
+{
+	return locked_tables != nullptr;
+}
+
+const StoredVersion *locked_version(const RemoteTable &table, const PointName &point)
+{
+	const StoredVersion *oldest = nullptr;
+	for (const LockedTable *locked = locked_tables; locked; locked = locked->next) {
+		const auto *lock = static_cast<const RowLock *>(hash_search(locked->points, &point, HASH_FIND, nullptr));
+		if (lock && (!oldest || lock->seen.version < oldest->version) && is_same_collection(locked->remote, table))
+			oldest = &lock->seen;
+	}
+	return oldest;
 }
 
 void check_row_locks()

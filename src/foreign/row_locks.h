@@ -17,6 +17,11 @@ LockedTable *locked_table(Oid table, Oid user, std::string_view key_column);
 /* The first version of a point counts. */
 void lock_row(LockedTable *table, const StoredVersion &seen);
 
+bool has_row_locks();
+
+/* The oldest version in which the point was locked, under any name of the table's collection. Null for none. */
+const StoredVersion *locked_version(const RemoteTable &table, const PointName &point);
+
 /* ---- for transaction.h ---- */
 
 /* Raises 40001 unless all locked points are as they were seen. */

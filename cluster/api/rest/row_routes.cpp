@@ -74,6 +74,7 @@ model::Payload checked_payload(std::string_view jsonb)
 Answer write_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 {
 	model::RowWrites writes(call.request.body);
+	writes.replaces = query_flag(call, "replace", false);
 	writes.only_checks = query_flag(call, "dry_run", false);
 	writes.was_checked = query_flag(call, "checked", false);
 	for (model::RowWrites::Row &row : writes.rows) {

@@ -93,16 +93,16 @@ std::shared_ptr<const model::RowGuard> guard_for(rows::Write kind, const Written
 	for (const shard::TableColumn &column : columns)
 		if (column.vector)
 			guard->vectors.push_back(column.vector->name);
-		else
+		else if (column.name == "payload")
 			guard->sets_payload = true;
 	return guard;
 }
 
-model::UpdateOperation row_operation(rows::Write kind, const WrittenColumns &columns,
+model::UpdateOperation row_operation(rows::Write kind, const WrittenColumns &columns, const WrittenColumns &assigned,
 									 std::span<const WrittenRow *> rows)
 {
 	const auto key = written_key(rows.front()->key);
-	const auto guard = kind != rows::Write::kInsert ? guard_for(kind, columns, rows) : nullptr;
+	const auto guard = kind != rows::Write::kInsert ? guard_for(kind, assigned, rows) : nullptr;
 	if (kind == rows::Write::kDelete) {
 		model::DeletePoints deletion{{{}, std::nullopt, true}, key, guard};
 		for (const auto &point : guard->read)
@@ -137,7 +137,8 @@ std::vector<model::UpdateOperation> row_operations(const shard::ShardSchema &sch
 	for (auto &group : by_key)
 		for (std::span<const WrittenRow *> rest = group.second; !rest.empty();) {
 			const size_t count = std::clamp<uint64_t>(most_points, 1, rest.size());
-			operations.push_back(row_operation(writes.kind, columns, rest.first(count)));
+			operations.push_back(
+				row_operation(writes.kind, columns, writes.replaces ? all : columns, rest.first(count)));
 			rest = rest.subspan(count);
 		}
 	return operations;
