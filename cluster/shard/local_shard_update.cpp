@@ -13,6 +13,7 @@
 #include "postgres/sql_error.h"
 #include "postgres/transaction.h"
 #include "shard/local_shard.h"
+#include "shard/sql/read_target.h"
 #include "shard/sql/update_statement.h"
 #include "tracing/span.h"
 
@@ -29,7 +30,8 @@ UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateO
 			wait.end();
 			if (!lock)
 				return {};
-			UpdateStatement change = update_statement({*pool_, table_, schema, operation_ + 1}, operation);
+			const std::string table = table_ + size_comment(points_);
+			UpdateStatement change = update_statement({*pool_, table, schema, operation_ + 1}, operation);
 			record(change.sql, &change.parameters);
 			return {operation_.load(), change.missing};
 		} catch (const postgres::SqlError &error) {

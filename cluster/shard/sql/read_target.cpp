@@ -15,14 +15,17 @@ namespace vecext::shard {
 
 namespace {
 
-/* A prepared statement keeps its plan until the next ANALYZE, and a plan for few rows scans the table.
- * The comment makes it a new statement whenever the shard has doubled. */
 std::string from_sized(const std::string &rows, uint64_t points)
 {
-	return " FROM " + rows + " AS t /* 2^" + std::to_string(std::bit_width(points)) + " */";
+	return " FROM " + rows + " AS t" + size_comment(points);
 }
 
 } /* namespace */
+
+std::string size_comment(uint64_t points)
+{
+	return " /* 2^" + std::to_string(std::bit_width(points)) + " */";
+}
 
 OwnTarget::OwnTarget(ReadTarget target) : ReadTarget(std::move(target))
 {

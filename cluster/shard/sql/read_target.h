@@ -51,4 +51,8 @@ bool is_whole_filter(const std::optional<PayloadQuery> &query);
 /* The arguments `path` and `type` of those functions. */
 std::string field_sql(const std::string &path, model::PayloadFieldType type);
 
+/* A prepared statement keeps its plan until the next ANALYZE, and a plan for few rows scans the table.
+ * This comment makes it a new statement whenever the shard has doubled. */
+std::string size_comment(uint64_t points);
+
 } /* namespace vecext::shard */
