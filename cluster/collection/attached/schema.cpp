@@ -201,7 +201,10 @@ BEGIN
 		WHERE indrelid = relation AND indisprimary AND indnkeyatts = 1),
 		(SELECT min(attname::text)::name FROM pg_constraint JOIN pg_partitioned_table ON partrelid = conrelid
 			JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey) AND attnum <> ALL (partattrs)
-		WHERE conrelid = relation AND contype = 'p' HAVING count(*) = 1));
+		WHERE conrelid = relation AND contype = 'p' HAVING count(*) = 1
+			-- The partition key may be the id, and the other column a tenant.
+			AND bool_and(attname = 'id' OR attidentity <> '' OR NOT EXISTS (SELECT FROM qdrant_storage.columns_of(relation) k
+				WHERE k.place = ANY (partattrs) AND k.base IN ('int2', 'int4', 'int8', 'uuid', 'point_id')))));
 	IF EXISTS (SELECT FROM qdrant_storage.settings WHERE name = 'cluster') THEN
 		RAISE feature_not_supported USING MESSAGE = 'a peer of a cluster cannot attach tables';
 	ELSIF a.table_name IS NULL THEN

@@ -135,6 +135,12 @@ def test_a_table_that_is_partitioned_by_date_is_read_only(node, sql):
     api.refuses(400, "no index keeps its ids unique", "POST", "/points/delete", {"points": [1]})
 
 
+def test_a_tenant_is_not_taken_for_the_id(sql):
+    sql("""CREATE TABLE hashed (tenant int, id bigint, v vector(2), PRIMARY KEY (tenant, id)) PARTITION BY HASH (id);
+        GRANT SELECT ON hashed TO qdrant_api""")
+    sql.refuses("22023", "SELECT qdrant_admin.attach_table('hashed')", "id_column")
+
+
 def test_an_inverted_index_gives_the_distance_and_serves_searches(node, sql):
     sql("""CREATE TABLE listed AS SELECT i AS id, ARRAY[cos(i), sin(i)]::vector(2) AS v FROM generate_series(1, 5000) i;
         ALTER TABLE listed ADD PRIMARY KEY (id); CREATE INDEX ON listed USING inverted (v vector_l2_ops); ANALYZE listed""")
