@@ -185,6 +185,8 @@ void Collection::store(StoredCollection next)
 	std::unique_lock columns(columns_, std::defer_lock);
 	if (alters_tables(before->stored, next)) {
 		turn = turn_for_change();
+		if (!context_.network)
+			context_.catalog->await_readers(before->stored);
 		columns.lock();
 	}
 	require_alive();
@@ -214,7 +216,7 @@ void Collection::alter_catalog(const StoredCollection &before, StoredCollection 
 	}
 }
 
-/* A report or a dump can hold the views and tables for hours. Moves and healing must not wait for that. */
+/* A report or a dump can hold the views and tables for hours. Moves, healing and shard keys must not wait for that. */
 bool Collection::alter_beside_readers(const StoredCollection &before, StoredCollection *after)
 {
 	if (!can_views_wait(before, *after))

@@ -182,8 +182,14 @@ ChangeOutcome TableOfContent::apply(const MetadataChange &change)
 			collection->indexes().resume();
 		return {.changed = changed, .collection = collection->name()};
 	}
+	const auto *deletion = std::get_if<DropCollection>(&change);
+	const std::shared_ptr<Collection> doomed = deletion ? opened(deletion->name) : nullptr;
+	if (doomed)
+		context_.catalog->await_readers(doomed->state()->stored);
 	const std::lock_guard lock(ordering_);
 	settle_doubts();
+	if (doomed && opened(deletion->name) != doomed) /* a new collection may have taken the name meanwhile */
+		return {.changed = false, .collection = deletion->name};
 	if (std::holds_alternative<AddCollection>(change) || std::holds_alternative<ChangeAliases>(change)) {
 		const std::lock_guard changing(changing_);
 		open_attachments(); /* SQL may have taken or freed a name a moment ago */

@@ -16,6 +16,7 @@
 #include "model/error.h"
 #include "model/stored_json.h"
 #include "model/stored_sharding.h"
+#include "postgres/lock_holders.h"
 #include "postgres/nul_escape.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
@@ -101,6 +102,12 @@ CREATE TABLE IF NOT EXISTS sql_writes ( -- of view_writes.h; a foreign key would
 	added integer NOT NULL
 );
 CREATE INDEX IF NOT EXISTS commits_begun ON commits (begun);
+-- A dump or a report may hold these views. A later start replaces them then.
+DO $$
+DECLARE
+	usual text := current_setting('lock_timeout');
+BEGIN
+SET LOCAL lock_timeout = '200ms';
 CREATE OR REPLACE VIEW collection_sizes AS
 	SELECT c.name, s.shard, s.points, s.operation, pg_catalog.format('c%s_s%s', c.number, s.shard) AS table_name,
 		pg_table_size(r.oid) AS table_bytes, pg_indexes_size(r.oid) AS index_bytes
@@ -114,6 +121,12 @@ CREATE OR REPLACE VIEW collection_indexes AS
 		JOIN pg_index x ON x.indrelid = r.oid JOIN pg_class i ON i.oid = x.indexrelid
 		LEFT JOIN vectors v ON v.collection = c.number AND i.relname = pg_catalog.format('%s_%s', r.relname, v.column_name)
 		LEFT JOIN payload_indexes p ON p.collection = c.number AND i.relname ~ pg_catalog.format('^%s_%s(_bm25)?$', r.relname, p.index_suffix);
+PERFORM set_config('lock_timeout', usual, true);
+EXCEPTION WHEN lock_not_available THEN
+	IF to_regclass('qdrant_storage.collection_indexes') IS NULL THEN
+		RAISE;
+	END IF;
+END $$;
 )";
 
 /* ---- who uses the database ---- */
@@ -211,12 +224,14 @@ void require_ownership(Connection &connection, const std::string &node_id, model
 }
 
 /* A session of another that comes while the table is locked is seen here, one that comes
- * later sees the new owner. */
+ * later sees the new owner. Beside a dump, the lock must admit readers. So there we look again after the commit. */
 void Catalog::take_ownership()
 {
+	const std::string table = "qdrant_storage.owner";
+	const bool is_dumped = postgres::is_locked_by(*pool_, {table}, "pg_dump");
 	bool is_pooled = false;
 	postgres::run_once(*pool_, [&](Connection &connection) {
-		connection.command("LOCK TABLE qdrant_storage.owner IN ACCESS EXCLUSIVE MODE");
+		connection.command(fmt::format("LOCK TABLE {} IN {} EXCLUSIVE MODE", table, is_dumped ? "" : "ACCESS"));
 		require_no_other_sidecar(connection);
 		connection.command("DELETE FROM qdrant_storage.owner; INSERT INTO qdrant_storage.owner VALUES (" +
 						   quote_literal(node_id_) + ")");
@@ -224,6 +239,10 @@ void Catalog::take_ownership()
 		if (is_pooled)
 			Presence::note(connection);
 	});
+	if (is_dumped && is_pooled)
+		postgres::await_lock_holders(*pool_, {table}, "pg_dump");
+	else if (is_dumped)
+		pool_->run(kNoDeadline, require_no_other_sidecar);
 	pool_->check_sessions([id = node_id_](Connection &connection) { require_ownership(connection, id); });
 	if (!is_pooled)
 		return;
@@ -315,6 +334,16 @@ uint64_t Catalog::next_number()
 		read("SELECT greatest(last_value + is_called::int, (SELECT max(number) + 1 FROM qdrant_storage.collections))"
 			 " FROM qdrant_storage.collection_numbers")
 			.text(0, 0));
+}
+
+void Catalog::await_readers(const StoredCollection &collection)
+{
+	if (collection.attached)
+		return;
+	std::vector<std::string> tables;
+	for (const shard::ShardState &shard : collection.shards)
+		tables.push_back("qdrant_storage." + shard::shard_table(collection.number, shard.shard));
+	postgres::await_lock_holders(*pool_, tables, "vecextd%");
 }
 
 void Catalog::create(const StoredCollection &collection)

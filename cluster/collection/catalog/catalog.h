@@ -69,6 +69,10 @@ public:
 
 	uint64_t next_number(); /* no collection has had it yet */
 
+	/* Before a single node locks the collection's tables: waits for the long transactions of other programs on them.
+	 * Requests go on meanwhile. */
+	void await_readers(const StoredCollection &collection);
+
 	/* Rows, tables, indexes and views, as catalog_script.h describes. */
 	void create(const StoredCollection &collection);
 	void alter(const StoredCollection &before, const StoredCollection &after);

@@ -363,9 +363,13 @@ bool can_views_wait(const StoredCollection &before, const StoredCollection &afte
 		return std::ranges::any_of(after.shards,
 								   [&](const auto &now) { return now.shard == old.shard && now.stamp != old.stamp; });
 	};
-	return (after.shards.size() > before.shards.size() || drops_tables(before, after)) &&
-		   std::ranges::none_of(before.shards, is_replaced) && alter_table_sql(before, after, "").empty() &&
-		   !before.sharding.migration && std::ranges::equal(before.placement, after.placement, same_key);
+	const bool has_same_shards = std::ranges::equal(before.placement, after.placement, same_key);
+	const bool moves_replicas =
+		has_same_shards && (after.shards.size() > before.shards.size() || drops_tables(before, after));
+	/* The view of a collection without keys has no check that would notice a new one. */
+	const bool changes_keys = !has_same_shards && !after.sharding.migration && !before.placement.empty();
+	return (moves_replicas || changes_keys) && std::ranges::none_of(before.shards, is_replaced) &&
+		   alter_table_sql(before, after, "").empty() && !before.sharding.migration;
 }
 
 std::string alter_beside_readers_script(const StoredCollection &before, const StoredCollection &after,
@@ -385,7 +389,9 @@ std::string alter_beside_readers_script(const StoredCollection &before, const St
 	}
 	StoredCollection between = before;
 	between.shards = after.shards;
-	return sql + alter_script(between, after);
+	between.placement = after.placement;
+	return sql + replan_script(after) + placement_rows_sql(after.number, before.placement, after.placement) +
+		   alter_script(between, after);
 }
 
 bool alters_only_replicas(const StoredCollection &before, const StoredCollection &after)

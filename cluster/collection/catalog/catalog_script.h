@@ -17,7 +17,7 @@ std::string create_script(const StoredCollection &collection);
  * vectors and of new tables that are not bare; the caller builds the others. */
 std::string alter_script(const StoredCollection &before, const StoredCollection &after);
 
-/* Whether the peer only gains or loses replicas of known shards, so that the next function may serve. */
+/* Whether the peer only gains or loses replicas or shard keys, so that the next function may serve. */
 bool can_views_wait(const StoredCollection &before, const StoredCollection &after);
 
 /* Like alter_script(), but it waits for no reader. The views stay as they are, and the table of a lost replica stays

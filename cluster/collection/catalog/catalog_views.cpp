@@ -40,7 +40,8 @@ BEGIN
 	ELSIF cardinality(tables) <> (SELECT count(*) FROM qdrant_storage.placement WHERE collection = wanted) OR
 		cardinality(tables) <> (SELECT count(*) FROM pg_class WHERE oid = ANY (tables::oid[]) AND relname !~ '^staged') THEN
 		reason := 'its shards have changed since the transaction''s snapshot';
-	ELSIF cardinality(tables) <> (SELECT count(*) FROM qdrant_storage.shards WHERE collection = wanted) THEN
+	ELSIF cardinality(tables) <> (SELECT count(*) FROM qdrant_storage.shards WHERE collection = wanted
+		AND format('c%s_s%s', collection, shard) IN (SELECT relname::text FROM pg_class WHERE oid = ANY (tables::oid[]))) THEN
 		reason := 'a replica has left this peer';
 	ELSE
 		SELECT format('the replica of shard %s is %s', shard, fault) INTO reason
@@ -115,6 +116,8 @@ BEGIN
 		FROM lists, aclexplode(acl) ORDER BY relation = former)
 		UNION ALL SELECT format('COMMENT ON VIEW %s IS %L', target, obj_description(former, 'pg_class'))
 		UNION ALL SELECT format('COMMENT ON COLUMN %s.%I IS %L', target, attname, col_description(former, attnum)) FROM kept
+		UNION ALL SELECT format('ALTER VIEW %s ALTER %I SET DEFAULT %s', target, attname, pg_get_expr(adbin, former))
+			FROM kept JOIN pg_attrdef ON (adrelid, adnum) = (former, attnum)
 	LOOP
 		EXECUTE step;
 	END LOOP;

@@ -1,13 +1,15 @@
-# connections.py: a single node's external PostgreSQL is silent, frozen, or has short timeouts.
+# connections.py: a single node's external PostgreSQL is silent, frozen, being dumped, or has short timeouts.
 #
 # Every TCP host here is a listener of this test on loopback.
 
 import contextlib
 import ctypes
+import os
 import select
 import signal
 import socket
 import struct
+import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
@@ -143,6 +145,34 @@ def test_a_late_cancel_finds_its_session_closed(node, database):
             same(read.result(), 408)
     wait_until(lambda: not node.psql(f"SELECT 1 FROM pg_stat_activity WHERE pid = {backend}"), "the session's end")
     same(search(node), 200)
+
+
+@contextlib.contextmanager
+def slow_dump(node, database):
+    """It has all its locks, and waits for its output to be read."""
+    node.psql("CREATE TABLE qdrant.filler AS SELECT generate_series(1, 500000)")
+    with subprocess.Popen([f"{os.environ['STAGE_BIN']}/pg_dump", database.url], stdout=subprocess.PIPE) as dump:
+        try:
+            assert dump.stdout.read(1), "pg_dump has failed"
+            yield
+            assert dump.poll() is None, "pg_dump has ended early"
+        finally:
+            dump.kill()
+
+
+def test_a_dump_delays_only_changes_of_tables(node, database):
+    config = {"vectors": {"size": 2, "distance": "Dot"}}
+    node.put("/collections/old", config)
+    node.put(f"{C}/index?wait=true", {"field_name": "dumped", "field_schema": "keyword"})
+    with ThreadPoolExecutor() as pool, slow_dump(node, database):
+        node.restart()
+        changes = [pool.submit(node.delete, path) for path in (f"{C}/index/dumped", "/collections/old")]
+        wait_until(lambda: node.log().count("which has locked") >= len(changes), "both changes to wait")
+        same(search(node, 20), 200)
+        upsert(node)
+        node.put("/collections/new", config)
+        same([change.done() for change in changes], [False, False])
+    same((changes[1].result(), "dumped" in node.get(C)["payload_schema"]), (True, False))
 
 
 def test_a_frozen_server_stops_neither_timeouts_nor_the_shutdown(node, database):

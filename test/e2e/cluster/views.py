@@ -19,10 +19,11 @@ ATTACH = """
     GRANT SELECT ON qdrant.kept TO reader WITH GRANT OPTION; GRANT SELECT (id, v) ON qdrant.kept TO narrow;
     ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO stranger;
     ALTER VIEW qdrant.kept SET (security_barrier = true); COMMENT ON VIEW qdrant.kept IS 'it''s mine';
+    ALTER VIEW qdrant.kept ALTER payload SET DEFAULT '{"by": "sql"}';
     CREATE VIEW mine WITH (security_invoker = true) AS SELECT id, v FROM qdrant.kept; CREATE VIEW above AS TABLE mine"""
 ATTACHED = """
     SELECT relname, relacl, reloptions, obj_description(oid), (SELECT count(v) FROM above),
-        ARRAY(SELECT (attname, attacl) FROM pg_attribute WHERE attrelid = oid AND attacl IS NOT NULL)
+        ARRAY(SELECT (attname, attacl, atthasdef) FROM pg_attribute WHERE attrelid = oid AND (attacl IS NOT NULL OR atthasdef))
     FROM pg_class WHERE relnamespace = 'qdrant'::regnamespace AND relname ~ 'kept|former' OR relname = 'mine' ORDER BY 1"""
 
 

@@ -4,6 +4,8 @@ import contextlib
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
+import pytest
+from peers import wait_until
 from session import DOT, Session, application, fill
 from tap import same
 from tokens import signed_token
@@ -205,3 +207,93 @@ def test_own_writes_keep_shard_keys_apart(a, b):
         groups = sql("SELECT shard_key, count(*), sum(payload['seen']::int) FROM qdrant.rooms GROUP BY 1 ORDER BY 1")
         same(groups, [("x", 2, None), (1, 4, 2)])
         sql("COMMIT")
+
+
+LOCKED = "SELECT payload['n']::int FROM qdrant_remote.counter WHERE id = 1 FOR UPDATE"
+REPLACED = "INSERT INTO qdrant_remote.counter (id, payload) VALUES (1, jsonb_build_object('n', {}))"
+INCREMENTS = {
+    "lock, update": (LOCKED, "UPDATE qdrant_remote.counter SET payload = jsonb_build_object('n', {}) WHERE id = 1"),
+    "lock, insert": (LOCKED, REPLACED),
+    "update, insert": ("UPDATE qdrant_remote.counter SET vector = NULL RETURNING payload['n']::int", REPLACED),
+    "delete, insert": ("DELETE FROM qdrant_remote.counter RETURNING payload['n']::int", REPLACED),
+}
+
+
+@pytest.mark.parametrize("steps", INCREMENTS)
+def test_racing_sessions_lose_no_increment(peers, steps):
+    def increment(peer):
+        own, commits = Session(peer), 0
+        for _ in range(40):
+            own("BEGIN")
+            own(write.format(own.one(read) + 1))
+            with contextlib.suppress(psycopg.errors.SerializationFailure):
+                own("COMMIT")
+                commits += 1
+        return commits
+
+    sql, (read, write) = Session(peers[0]), INCREMENTS[steps]
+    sql.create("counter", shard_number=1, replication_factor=2)
+    sql(REPLACED.format(0))
+    with ThreadPoolExecutor(4) as pool:
+        committed = sum(pool.map(increment, [*peers, peers[0]]))
+    same((sql.one(LOCKED), committed > 0), (committed, True))
+    sql("CALL qdrant_admin.drop_collection('counter')")
+
+
+def test_the_insert_of_a_locked_point_clears_columns_that_its_table_lacks(a):
+    sql = Session(a)
+    sql("CREATE FOREIGN TABLE bare (id point_id, version bigint) SERVER vecextd OPTIONS (collection 'ledger')")
+    sql("BEGIN; SELECT FROM bare WHERE id = 41 FOR UPDATE; INSERT INTO bare (id) VALUES (41); COMMIT")
+    same(sql("SELECT payload, vector FROM qdrant.ledger WHERE id = 41"), [({}, None)])
+    sql("DROP FOREIGN TABLE bare")
+
+
+def test_one_statement_stays_with_one_collection(a):
+    sql, other = Session(a), Session(a)
+    for name in ("blue", "green"):
+        sql.create(name)
+    sql("CALL qdrant_admin.set_alias('live', 'blue')")
+    sql("CREATE FOREIGN TABLE live (id point_id) SERVER vecextd")
+    with ThreadPoolExecutor() as pool:
+        insert = pool.submit(sql, "INSERT INTO live SELECT generate_series(1, 40000)")
+        wait_until(lambda: other.count("blue") > 0, "the first batch")
+        other("CALL qdrant_admin.set_alias('live', 'green')")
+    with contextlib.suppress(psycopg.errors.StatementCompletionUnknown):
+        same(insert.result(), sql.count("blue"))
+    same(sql.count("green"), 0)
+
+    other("CALL qdrant_admin.set_alias('live', 'blue')")
+    ids = ", ".join(map(str, range(4000)))
+    sql(f"BEGIN; DECLARE parts CURSOR FOR SELECT id FROM live WHERE id IN ({ids}); FETCH parts")
+    other("CALL qdrant_admin.set_alias('live', 'green')")
+    sql.refuses("40001", "FETCH ALL FROM parts", "`live` has moved")
+    sql("ROLLBACK; DROP FOREIGN TABLE live")
+    for name in ("blue", "green"):
+        sql(f"CALL qdrant_admin.drop_collection('{name}')")
+
+
+def test_shard_keys_change_beside_an_open_reader(a, b):
+    def add(key, peer):
+        b.put("/collections/flats/shards", {"shard_key": key, "placement": [peer.id]})
+        a.put("/collections/flats/points?wait=true", {"shard_key": key, "points": [{"id": key, "vector": {}}]})
+
+    def all_see(*ids):
+        same([point["id"] for point in a.post("/collections/flats/points/scroll", {})["points"]], list(ids))
+        same(sql("EXECUTE listing"), [(one,) for one in ids])
+
+    sql, reader = Session(a), Session(a)
+    sql.create("flats", sharding_method="custom", shard_number=1)
+    add(1, a)
+    for session in (sql, reader):
+        session("PREPARE listing AS SELECT id::bigint FROM qdrant.flats ORDER BY 1")
+    reader("BEGIN; EXECUTE listing")
+    add(2, a)
+    all_see(1, 2)
+    b.post("/collections/flats/shards/delete", {"shard_key": 1})
+    all_see(2)
+    add(3, b)
+    all_see(2, 3)
+    reader("COMMIT")
+    wait_until(lambda: sql("SELECT id FROM qdrant_local.flats") == [("2",)], "the new views")
+    all_see(2, 3)
+    b.delete("/collections/flats")
