@@ -8,13 +8,14 @@ from collections.abc import Mapping
 
 from arguments import read_arguments
 from matrices import Matrix
-from systems import ONE_INS, Postgres, Request, encode
+from systems import ONE_INS, Postgres, Request, System, Unprepared, encode
 from turns import RECALLS, Turns, cost_at
 
 from bench.report.records import record, say
 
 OURS, PAGES, PGVECTOR, SORT = "vecext", "pages", "pgvector", "pgvector, sort"
 SMALL_LAYOUT = "layout = compact, exact = heap"
+PARTS = ("filters", "small", "inserts")
 FILTERED_QUERIES = 250  # the slower of pgvector's two plans takes long
 INSERTED_ROWS, INSERT_TURNS = 4000, 4
 
@@ -26,7 +27,7 @@ def build(name: str, system: Postgres, options: str, label: str = "") -> None:
     record(name, f"{label}index size", system.megabytes(), "MB")
 
 
-def compare(turns: Turns, systems: Mapping[str, Postgres], wanted: float, label: str = "", one_in: int = 1) -> None:
+def compare(turns: Turns, systems: Mapping[str, System], wanted: float, label: str = "", one_in: int = 1) -> None:
     """Times the two settings of each system that lie around the recall."""
     say(f"{label}searches at recall {wanted}")
     efs = {name: turns.efs_up_to(system, wanted, one_in)[-2:] for name, system in systems.items()}
@@ -55,6 +56,9 @@ def insert(ours: Postgres, theirs: Postgres, base: Matrix) -> None:
 
 
 def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
+    parts = options.parts or PARTS
+    if unknown := set(parts) - {*PARTS, "none"}:
+        raise SystemExit(f'unknown part "{min(unknown)}" in ONLY; the parts are: {" ".join(PARTS)}')
     ours, pages = (Postgres(options.metric, f"SET hnsw.use_copy = {use}") for use in ("on", "off"))
     theirs, sort = (
         Postgres(options.metric, f"SET enable_{plan} = off", options.server) for plan in ("sort", "indexscan")
@@ -70,18 +74,22 @@ def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
     turns, fewer = (Turns(base, some, options.rounds, sessions) for some in (queries, queries[:FILTERED_QUERIES]))
     for wanted in RECALLS:
         compare(turns, systems, wanted)
-    theirs.run("SET hnsw.iterative_scan = relaxed_order")
-    for one_in in ONE_INS:
-        compare(fewer, systems | {SORT: sort}, min(RECALLS), f"{100 // one_in} % match, ", one_in)
-    theirs.run("RESET hnsw.iterative_scan")
-    build(OURS, ours, f"{options.graph}, {SMALL_LAYOUT}", "small layout, ")
-    compare(turns, {OURS: ours, PGVECTOR: theirs}, min(RECALLS), "small layout, ")
-    ours.build(f"{options.graph}, pending_limit = {INSERTED_ROWS}")
-    ours.run("SELECT hnsw_prewarm('nearest')")
-    insert(ours, theirs, base)
+    compare(turns, {name: Unprepared(system) for name, system in systems.items()}, min(RECALLS), "unprepared, ")
+    if "filters" in parts:
+        theirs.run("SET hnsw.iterative_scan = relaxed_order")
+        for one_in in ONE_INS:
+            compare(fewer, systems | {SORT: sort}, min(RECALLS), f"{100 // one_in} % match, ", one_in)
+        theirs.run("RESET hnsw.iterative_scan")
+    if "small" in parts:
+        build(OURS, ours, f"{options.graph}, {SMALL_LAYOUT}", "small layout, ")
+        compare(turns, {OURS: ours, PGVECTOR: theirs}, min(RECALLS), "small layout, ")
+    if "inserts" in parts:
+        ours.build(f"{options.graph}, pending_limit = {INSERTED_ROWS}")
+        ours.run("SELECT hnsw_prewarm('nearest')")
+        insert(ours, theirs, base)
     for system in (ours, theirs):
         system.run("DROP TABLE items")
 
 
 if __name__ == "__main__":
-    measure(*read_arguments(__doc__, {"graph": str, "server": str}))
+    measure(*read_arguments(__doc__, {"graph": str, "server": str, "parts": str.split}))

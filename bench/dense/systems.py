@@ -90,6 +90,20 @@ class Postgres(Table):
         return self.repeat(self.nearest(where(request.one_in), k=request.k), map(encode, queries))
 
 
+class Unprepared(NamedTuple):
+    """Searches as most applications do: each statement is planned, has its vector as text, and selects the distance."""
+
+    session: Postgres
+
+    def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
+        session, rest = self.session, f"FROM items {where(request.one_in)} ORDER BY 2 LIMIT {request.k}"
+        session.run(f"SET hnsw.ef_search = {request.ef}")
+        statements = [f"SELECT id, v {session.operator()} {literal(query)} {rest}" for query in queries]
+        start = session.cpu_seconds()
+        found = [[row[0] for row in session.connection.execute(sql, prepare=False)] for sql in statements]
+        return session.cpu_seconds() - start, found
+
+
 class Lateral(NamedTuple):
     """One statement searches for all queries, which it takes as an array."""
 

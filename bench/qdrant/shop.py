@@ -3,6 +3,7 @@
 import datetime
 import random
 from collections.abc import Callable, Iterator
+from functools import partial
 from typing import Any
 
 from peer import Step
@@ -73,6 +74,7 @@ def reads(queries: Any, rows: int) -> dict[str, Callable[[int], Step]]:
     circle = {"key": "place", "geo_radius": {"center": {"lon": 5, "lat": 5}, "radius": 110_000}}
     return {
         "search": search,
+        **{f"search, ef {ef}": partial(search, params={"hnsw_ef": ef}) for ef in (10, 20, 40, 80, 160)},
         "search, keyword 50 %": lambda i: search(i, tag(i, 2)),
         "search, keyword 10 %": lambda i: search(i, tag(i, 10)),
         "search, keyword 1 %": lambda i: search(i, tag(i, 100)),

@@ -74,6 +74,7 @@ start_sidecar() {
 }
 
 stop_sidecar() { [ -z "${sidecar_runs:-}" ] || test/harness/sidecar.sh stop "$sidecar"; }
+sidecar_url() { echo "http://127.0.0.1:$http_port"; }
 sidecar_conninfo() { echo "host=$(test/harness/sidecar.sh socket "$sidecar") user=postgres dbname=postgres"; }
 sidecar_psql() { psql -qXAtd "$(sidecar_conninfo)" -c "$1"; }
 

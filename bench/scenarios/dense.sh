@@ -2,12 +2,13 @@
 # dense.sh: dense searches in turns with other systems.
 
 ## pgvector-SET      CPU time of builds, searches, filtered searches and inserts beside pgvector
+##                     ONLY="filters small inserts" chooses what follows the searches; "none" leaves out all three
 ## pgvector-text384  the same on 50,000 real embeddings
 ## pgvector-pooled768 the same on 100,000 hard ones
 scenario_pgvector() {
 	has_pgvector || fail "pgvector-SET needs pgvector (PGVECTOR, PGVECTOR_BIN or PGVECTOR_SERVER), and at most 2,000 dimensions"
 	start_server
-	measure_dense beside_pgvector.py --graph "$(graph_options)" --server "$(connection_of pgvector)"
+	measure_dense beside_pgvector.py --graph "$(graph_options)" --server "$(connection_of pgvector)" --parts "$ONLY"
 }
 
 ## application-SET   unprepared statements with stock settings: permissions, new connections, partitions, a burst of writes
@@ -21,6 +22,19 @@ scenario_application() {
 	PYTHONPATH=bench/dense measure_dense ../application/measure.py --graph "$(graph_options)" --only "$ONLY" \
 		--pgvector "$(! has_pgvector || connection_of pgvector)"
 	stop_servers
+}
+
+## vectordbbench-SET VectorDBBench, unchanged, on vecext, vecextd, and pgvector if there is one
+## vectordbbench-text384 the same on 50,000 real embeddings
+## vectordbbench-pooled768 the same on 100,000 hard ones
+scenario_vectordbbench() {
+	[[ $SET = c* ]] || install_requirements bench/dense # it embeds the texts
+	start_server
+	start_sidecar
+	install_requirements bench/vectordbbench
+	python bench/vectordbbench/measure.py --base "$BASE" --queries "$QUERY_FILE" --truth "$TRUTH" --metric "$METRIC" \
+		--results "$RESULTS" --m "$M" --ef-construction "$EF_CONSTRUCTION" --clients "$CLIENTS" \
+		--vecext "$(connection_of vecext)" --vecextd "$(sidecar_url)" --pgvector "$(! has_pgvector || connection_of pgvector)"
 }
 
 ## copy-SET          the packed copy beside pages, SymphonyQG and Qdrant's engine: searches, filters, a writer
