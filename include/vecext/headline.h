@@ -60,7 +60,7 @@ private:
 	const filter::TextOptions *options_;
 	std::string_view text_, source_;
 	Arena arena_;
-	ArenaVector<std::string_view> prefixes_;
+	ArenaVector<std::string_view> prefixes_, substrings_;
 	ArenaVector<Mark> marks_;
 	PhraseFinder phrases_;
 	ArenaVector<Sought> sought_; /* for each of phrases_ */

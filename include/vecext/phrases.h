@@ -106,6 +106,7 @@ private:
 		bool ends_with_prefix;
 		size_t longest_stopword = 0; /* 0 unless it is a kStopPrefix */
 		uint32_t matched = 0;        /* bit i: the first i + 1 words end the text so far */
+		bool takes_twins = false;    /* a stopword fits a token that differs only by its accents */
 
 		bool advance(const WrittenWord &word) noexcept;
 		bool fits(size_t place, const WrittenWord &word) const noexcept;

@@ -152,7 +152,7 @@ private:
 
 	const filter::TextOptions *options_;
 	ArenaVector<Node> nodes_;
-	ArenaVector<Leaf> tokens_, prefixes_;
+	ArenaVector<Leaf> tokens_, prefixes_, substrings_;
 	PhraseFinder phrases_; /* it names each by its node */
 	uint64_t text_ = 1;
 	uint32_t found_words_ = 0, found_phrases_ = 0; /* leaves of this text */

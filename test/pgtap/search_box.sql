@@ -75,11 +75,20 @@ CREATE INDEX bare ON doc USING inverted (body text_bm25_ops (parameters = '{"tok
 SELECT is(finds(body, typed, 'bare'), is_found, format('without a language: %s in "%s"', typed, body))
 FROM (VALUES ('C book', 'C++', false), ('C++ book', 'C', false), ('C++ café', 'C++', true), ('C# book', 'book -C++', true),
 	('C# book', '"c# book"', true), ('ライブハウス', 'ライブラ*', false), ('ウェブブラウザ', 'ブラウザ', true),
-	('メールクライアント', 'クライアント', true), ('サーバ', 'サーバー', true), ('ブラウス', 'ブラウザ', false)) cases (body, typed, is_found);
+	('メールクライアント', 'クライアント', true), ('サーバ', 'サーバー', true),
+	('アルプス', 'ループ*', false), ('パスワード', 'パスワド', true), ('ユーザー名', '"ユーザ名"', true), ('ーー', '-dog', false),
+	('ウェブブラウザ x', 'x -ブラウザ', false)) cases (body, typed, is_found);
 SELECT is(ARRAY(SELECT left(body, n) FROM generate_series(1, length(body)) n WHERE finds(body, left(body, n) || '*', 'bare') IS NOT TRUE),
 	'{}', 'no keystroke loses ' || body)
-FROM unnest('{ライブラリ, クライアント, ﾗｲﾌﾗｲﾝ, データベースサーバー, 共有ライブラリ, プラグイン, カーネルコード, มหาวิทยาลัย, ไม่รองรับ}'::text[]) body;
+FROM unnest('{ライブラリ, クライアント, ﾗｲﾌﾗｲﾝ, データベースサーバー, 共有ライブラリ, プラグイン, カーネルコード, มหาวิทยาลัย, ไม่รองรับ, ฮามาดาน, イントロスペクション, ページングプログラム}'::text[]) body;
+SELECT is(textquery_headline('ウェブブラウザ', ask('ブラウザ', 'bare')), 'ウェブ<b>ブラウザ</b>', 'a headline marks a substring');
 DROP INDEX bare;
+CREATE INDEX folded ON doc USING inverted (body text_bm25_ops (parameters = '{"language": "spanish", "tokenizer_version": 3, "ascii_folding": true}'));
+SELECT is(finds(body, typed, 'folded'), is_found, format('without accents: %s in "%s"', typed, body))
+FROM (VALUES ('té verde', '"te verde"', true), ('té verde', 'te', true), ('té verde', '"te ve*', true), ('verde té', '"te verde"', false),
+	('dónde está Ana', '"donde esta ana"', true), ('bebe té verde', '"bebe te verde"', true), ('bebe verde', '"bebe te verde"', false),
+	('comer', 'como', false)) cases (body, typed, is_found);
+DROP INDEX folded;
 CREATE INDEX prefixes ON doc USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer": "prefix"}'));
 SELECT is(finds(body, typed, 'prefixes'), is_found, format('by prefixes: %s in "%s"', typed, body))
 FROM (VALUES ('tools for apps', 'tools for apps', true), ('a theory', 'the', true), ('a fox', 'the', false)) cases (body, typed, is_found);

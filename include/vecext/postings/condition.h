@@ -11,9 +11,21 @@ namespace vecext::postings {
 
 struct Condition {
 	/* kKey is for vectors and pairs. A phrase has its tokens as parts, and for an index also their pairs. kNot has one.
-	 * kText, kUnstemmed and kStopPrefix ask for words as they are written (vecext/phrases.h). Here they leave all
-	 * documents in doubt. */
-	enum Kind : uint8_t { kKey, kToken, kPrefix, kPhrase, kText, kUnstemmed, kStopPrefix, kAll, kAny, kNot };
+	 * kText, kUnstemmed and kStopPrefix ask for words as they are written (vecext/phrases.h), and kSubstring for bytes.
+	 * Here they leave all documents in doubt. */
+	enum Kind : uint8_t {
+		kKey,
+		kToken,
+		kPrefix,
+		kPhrase,
+		kText,
+		kUnstemmed,
+		kStopPrefix,
+		kSubstring,
+		kAll,
+		kAny,
+		kNot
+	};
 
 	Kind kind;
 	uint32_t key = 0;           /* of kKey and kToken */
@@ -22,7 +34,7 @@ struct Condition {
 	uint32_t count = 0;
 
 	std::span<const Condition> parts() const { return {first, count}; }
-	bool is_as_written() const { return kind == kText || kind == kUnstemmed || kind == kStopPrefix; }
+	bool is_as_written() const { return kind >= kText && kind <= kSubstring; }
 };
 
 /* With kMaybe only the text can tell, because the index has no positions, or tokens may share a key. */

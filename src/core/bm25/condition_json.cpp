@@ -12,8 +12,8 @@ namespace vecext::bm25 {
 namespace {
 
 /* By Condition::Kind. */
-constexpr std::string_view kMatchNames[] = {"",    "",    "prefix", "phrase", "text", "unstemmed", "stopword_prefix",
-											"all", "any", "not"};
+constexpr std::string_view kMatchNames[] = {
+	"", "", "prefix", "phrase", "text", "unstemmed", "stopword_prefix", "substring", "all", "any", "not"};
 
 bool has_word(Condition::Kind kind)
 {
@@ -74,7 +74,8 @@ private:
 	{
 		return Status::error(ErrorKind::kInvalidParameter, "\"match\" of a text query cannot have %s",
 							 excerpt_of(value.source()).c_str())
-			.hint("A condition is a token, or an object with one of prefix, phrase, text, stopword_prefix, all, any "
+			.hint("A condition is a token, or an object with one of prefix, phrase, text, stopword_prefix, substring, "
+				  "all, any "
 				  "and not. None may be empty.");
 	}
 

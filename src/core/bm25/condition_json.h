@@ -2,7 +2,7 @@
  * condition_json.h: the member "match" of a textquery.
  *
  *     condition = "token" | {"prefix": "tok"} | {"phrase": ["token", ...]}
- *               | {"text": "words as written"} | {"stopword_prefix": "th"}
+ *               | {"text": "words as written"} | {"stopword_prefix": "th"} | {"substring": "bytes"}
  *               | {"all": [condition, ...]} | {"any": [condition, ...]} | {"not": condition}
  */
 #pragma once

@@ -59,6 +59,7 @@ Headline::Headline(const TextQuery &query, const filter::TextOptions &options, s
 	: query_(&query), options_(&options), text_(text), arena_(arena), phrases_(options, arena)
 {
 	prefixes_.init(arena, 0);
+	substrings_.init(arena, 0);
 	marks_.init(arena, 0);
 	sought_.init(arena, 0);
 	if (query.match != nullptr)
@@ -73,7 +74,9 @@ void Headline::list_patterns(const Condition &condition)
 {
 	if (condition.kind == Condition::kPrefix)
 		prefixes_.push_back(condition.word);
-	if (condition.kind == Condition::kPhrase || condition.is_as_written()) {
+	if (condition.kind == Condition::kSubstring) {
+		substrings_.push_back(condition.word);
+	} else if (condition.kind == Condition::kPhrase || condition.is_as_written()) {
 		phrases_.add(condition, sought_.size());
 		sought_.push_back({condition.is_as_written(), 0});
 	} else if (condition.kind != Condition::kNot) {
@@ -91,6 +94,11 @@ void Headline::add(std::string_view step)
 	};
 	if (marks_.size() < kMostMarks)
 		filter::visit_tokens(*options_, step, filter::TextSide::kDocument, {visit, this, &source_});
+	const size_t start = step.data() - text_.data();
+	for (const std::string_view sought : substrings_)
+		for (size_t at = step.find(sought); at != step.npos && marks_.size() < kMostMarks;
+			 at = step.find(sought, at + sought.size()))
+			marks_.push_back({start + at, start + at + sought.size(), static_cast<uint32_t>(query_->terms.size())});
 	if (!sought_.empty())
 		add_to_phrases(step);
 }

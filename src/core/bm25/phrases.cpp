@@ -86,6 +86,8 @@ void PhraseFinder::add_text(const Condition &text, uint32_t name)
 	if (ends_with_prefix)
 		words.back().whole = copy_to(arena_, as_prefix(words.back().whole));
 	texts_.push_back({name, words, ends_with_prefix});
+	texts_.back().takes_twins = has_accented_twins(*options_);
+	needs_whole_words_ = needs_whole_words_ || texts_.back().takes_twins;
 	most_words_ = std::max(most_words_, static_cast<uint32_t>(words.size()));
 	mark_names(words, text.word);
 	for (WrittenWord &word : words) {
@@ -102,7 +104,8 @@ bool PhraseFinder::implies(const Condition &text, const Condition &phrase) const
 	uint32_t words = 0;
 	bool agrees = true;
 	for_each_written_word(*options_, text.word, false, [&](const WrittenWord &word) {
-		agrees = ++words <= kMostTextWords && (word.is_dropped || (!tokens.empty() && tokens[0].word == word.token));
+		agrees = ++words <= kMostTextWords &&
+				 (word.is_dropped ? !has_accented_twins(*options_) : !tokens.empty() && tokens[0].word == word.token);
 		tokens = tokens.subspan(agrees && !word.is_dropped ? 1 : 0);
 		return agrees;
 	});
@@ -164,6 +167,8 @@ bool PhraseFinder::Words::fits(size_t place, const WrittenWord &word) const noex
 	if ((!wanted.signs.empty() && word.signs != wanted.signs) ||
 		(wanted.is_in_name && !wanted.is_dropped && word.whole != wanted.whole))
 		return false;
+	if (takes_twins && wanted.is_dropped && !word.is_dropped)
+		return word.whole == wanted.token && !is_plain_ascii(word.source);
 	return word.is_dropped == wanted.is_dropped &&
 		   (word.token == wanted.token || (word.is_dropped && place > 0 && !is_last && !wanted.is_in_name &&
 										   is_article(wanted.token) && is_article(word.token)));

@@ -65,6 +65,7 @@ TextMatcher::TextMatcher(const TextQuery &query, const filter::TextOptions &opti
 	nodes_.init(arena, 0);
 	tokens_.init(arena, 0);
 	prefixes_.init(arena, 0);
+	substrings_.init(arena, 0);
 	compile(*kept_in(arena, condition_of(query, arena)), true);
 	std::ranges::sort(tokens_, is_shorter_or_less, kWordOfLeaf);
 }
@@ -73,7 +74,9 @@ void TextMatcher::compile(const Condition &condition, bool is_enough)
 {
 	const uint32_t node = nodes_.size();
 	nodes_.push_back({condition.kind, is_enough, 0, 0});
-	if (is_phrase(condition))
+	if (condition.kind == Condition::kSubstring)
+		substrings_.push_back({&condition, node});
+	else if (is_phrase(condition))
 		phrases_.add(condition, node);
 	else if (condition.kind == Condition::kToken || condition.kind == Condition::kPrefix)
 		(condition.kind == Condition::kToken ? tokens_ : prefixes_).push_back({&condition, node});
@@ -104,6 +107,9 @@ void TextMatcher::add(std::string_view step)
 	const auto needs_words = [this] {
 		return !is_indexed_ || (!is_found_ && found_words_ < tokens_.size() + prefixes_.size());
 	};
+	for (const Leaf &substring : substrings_)
+		if (step.find(substring.condition->word) != step.npos)
+			note(substring.node);
 	if (!is_found_ && found_phrases_ < phrases_.size() && phrases_.may_find_in(step))
 		add_to_phrases(step);
 	if (needs_words())
@@ -149,7 +155,7 @@ void TextMatcher::add_word(std::string_view token) noexcept
 
 void TextMatcher::note(uint32_t node) noexcept
 {
-	if (nodes_[node].text != text_)
+	if (nodes_[node].text != text_ && nodes_[node].kind != Condition::kSubstring)
 		(nodes_[node].kind >= Condition::kPhrase ? found_phrases_ : found_words_)++;
 	nodes_[node].text = text_;
 	is_found_ = is_found_ || nodes_[node].is_enough;

@@ -6,6 +6,7 @@
 
 #include "core/bm25/tokens.h"
 #include "core/bm25/written_words.h"
+#include "core/embed/words.h"
 #include "vecext/textquery.h"
 
 namespace vecext::bm25 {
@@ -23,6 +24,24 @@ Status too_many_terms()
 bool is_lone_ideograph(std::string_view token)
 {
 	return token.size() == 3 && static_cast<uint8_t>(token[0]) >= 0xe3;
+}
+
+/* Calls use(first, second) for neighbours in Thai, Lao, Burmese, Khmer and katakana, which dictionaries cut in
+ * unforeseeable places. Indexes store these pairs, so the ranges must never change. */
+template <class Use> void for_each_character_pair(std::string_view text, Use use)
+{
+	constexpr std::pair<char32_t, char32_t> kRanges[] = {
+		{0x0e00, 0x0eff}, {0x1000, 0x109f}, {0x1780, 0x17ff}, {0x30a1, 0x30ff}, {0xff66, 0xff9f}};
+	if (is_plain_ascii(text))
+		return;
+	for (char32_t previous = 0; !text.empty();) {
+		const char32_t c = take_character(text);
+		const bool counts =
+			std::ranges::any_of(kRanges, [c](const auto &range) { return c >= range.first && c <= range.second; });
+		if (counts && previous != 0)
+			use(previous, c);
+		previous = counts ? c : 0;
+	}
 }
 
 bool has_only_phrase_tokens(const filter::TextOptions &options, std::string_view text)
@@ -49,18 +68,41 @@ Condition pair_condition(std::span<const Condition> firsts, std::span<const Cond
 	return {.kind = Condition::kAny, .first = keys, .count = count};
 }
 
+Condition pairs_of_substring(std::string_view text, Arena arena)
+{
+	ArenaVector<Condition> parts;
+	parts.init(arena, 0);
+	for_each_character_pair(text, [&](char32_t first, char32_t second) {
+		const Condition left = {Condition::kKey, first}, right = {Condition::kKey, second};
+		parts.push_back(pair_condition({&left, 1}, {&right, 1}, arena));
+	});
+	return {.kind = Condition::kPhrase, .first = parts.begin(), .count = parts.size()};
+}
+
 /* What a text can have in the place of a phrase's word. Between two words, one article stands for another. */
 std::span<const Condition> choices_for(const filter::TextOptions &options, const WrittenWord &word, bool is_inner,
 									   Arena arena)
 {
-	std::span<const std::string_view> words = {&word.token, 1};
-	if (is_inner && word.is_dropped && is_article(word.token))
-		words = kArticles;
-	auto *choices = arena.allocate<Condition>(words.size());
-	std::ranges::transform(words, choices, [&](std::string_view token) {
-		return token_condition(word.is_dropped ? copy_to(arena, spelling_of_dropped(options, token)) : token);
-	});
-	return {choices, words.size()};
+	if (!word.is_dropped)
+		return {kept_in(arena, token_condition(word.token)), 1};
+	std::span<const std::string_view> stopwords = {&word.token, 1};
+	if (is_inner && is_article(word.token))
+		stopwords = kArticles;
+	ArenaVector<Condition> choices;
+	choices.init(arena, 0);
+	for (const std::string_view stopword : stopwords)
+		choices.push_back(token_condition(copy_to(arena, spelling_of_dropped(options, stopword))));
+	if (has_accented_twins(options)) {
+		filter::TextOptions all_words = options;
+		all_words.n_stopwords = 0;
+		/* Other words may have the same stem. As a phrase, it leaves its texts in doubt. */
+		for_each_token(all_words, word.token, filter::TextSide::kPhrase, [&](std::string_view stem) {
+			const Condition *token = kept_in(arena, token_condition(copy_to(arena, stem)));
+			choices.push_back({.kind = Condition::kPhrase, .key = token->key, .first = token, .count = 1});
+			return true;
+		});
+	}
+	return {choices.begin(), choices.size()};
 }
 
 /* The query has the tokens of a kText beside it. The index can vouch only for a single stopword. */
@@ -74,11 +116,12 @@ Condition stopwords_of_text(const filter::TextOptions &options, std::string_view
 		const std::span<const Condition> choices = choices_for(options, words[i], i > 0 && i + 1 < words.size(), arena);
 		if (pairs == Pairs::kStored && i > 0 && (words[i - 1].is_dropped || words[i].is_dropped))
 			parts.push_back(pair_condition(before, choices, arena));
-		if (words[i].is_dropped && choices.size() == 1)
-			parts.push_back(choices[0]);
+		if (words[i].is_dropped)
+			parts.push_back(
+				{.kind = Condition::kAny, .first = choices.data(), .count = static_cast<uint32_t>(choices.size())});
 		before = choices;
 	}
-	if (words.size() == 1 && parts.size() == 1 && parts[0].word.size() > 1 && words[0].signs.empty() &&
+	if (words.size() == 1 && parts.size() == 1 && before[0].word.size() > 1 && words[0].signs.empty() &&
 		!words[0].has_minus)
 		return parts[0];
 	return {
@@ -106,6 +149,8 @@ Condition for_index(const Condition &condition, const filter::TextOptions &optio
 {
 	if (condition.kind == Condition::kText && indexes_all_words(options))
 		return stopwords_of_text(options, condition.word, pairs, arena);
+	if (condition.kind == Condition::kSubstring && indexes_all_words(options) && pairs == Pairs::kStored)
+		return pairs_of_substring(condition.word, arena);
 	if (condition.kind == Condition::kStopPrefix && indexes_all_words(options))
 		return {.kind = Condition::kPrefix,
 				.word = copy_to(arena, postings::kStopwordMark + std::string(condition.word))};
@@ -153,6 +198,8 @@ Status TextVector::add(std::string_view step, uint32_t weight)
 						options_->stemmer != nullptr ? &unstemmed : nullptr,
 						wants_all && in_one_pass ? &is_dropped : nullptr))
 		return too_many_terms();
+	if (wants_all && use_of_pairs_ == Pairs::kStored)
+		for_each_character_pair(step, [this](char32_t first, char32_t second) { add_pair(first, second); });
 	if (wants_order && !in_one_pass &&
 		!for_each_token(*options_, step, filter::TextSide::kPhrase, add_again, nullptr,
 						wants_all ? &is_dropped : nullptr))
@@ -198,6 +245,8 @@ Status TextVector::finish(postings::VectorView *vector)
 	const std::span<const postings::WordSet::Entry> words = words_.entries();
 	if (distinct_tokens() > postings::kMaxTextTerms)
 		return too_many_terms();
+	if (words.empty()) /* such a text matches nothing, although its marks may have made pairs */
+		pairs_.clear();
 	const size_t most_pairs = std::min<size_t>(postings::kPairKeys / 2, postings::kMaxTextTerms - distinct_tokens());
 	if (pairs_.size() > most_pairs)
 		keep_distinct_pairs();

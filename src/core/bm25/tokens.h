@@ -21,6 +21,13 @@ inline bool indexes_all_words(const filter::TextOptions &options)
 	return options.version >= 3;
 }
 
+/* Whether a stopword of a phrase also finds a token that differs only by its accents, as "te" finds "té". */
+inline bool has_accented_twins(const filter::TextOptions &options)
+{
+	return indexes_all_words(options) && options.ascii_folding && options.n_stopwords > 0 &&
+		   options.tokenizer != filter::Tokenizer::kPrefix;
+}
+
 /* The tokens of `prefix` are only the beginnings of stems. */
 inline bool has_stems(const filter::TextOptions &options)
 {

@@ -76,6 +76,21 @@ bool demands_a_token(const Condition &condition)
 	return condition.kind != Condition::kNot && !condition.is_as_written();
 }
 
+bool has_dictionary(const filter::TextOptions &options)
+{
+	using filter::Tokenizer;
+	return options.version == 1 ? options.tokenizer == Tokenizer::kMultilingual
+								: options.tokenizer != Tokenizer::kWhitespace && options.tokenizer != Tokenizer::kCode;
+}
+
+bool is_katakana_word(std::string_view text)
+{
+	for (bool is_first = true; !text.empty(); is_first = false)
+		if (const char32_t c = take_character(text); (c < U'ァ' || c > U'ヺ') && (is_first || c != U'ー'))
+			return false;
+	return true;
+}
+
 /* The last word of a prefix is unfinished, so it is no stopword and has no stem. */
 struct Unfinished {
 	std::string word;
@@ -91,8 +106,9 @@ struct Unfinished {
 		std::string_view current;
 		auto keep = [&](std::string_view token) {
 			std::string_view rest = current;
-			const bool is_cut = !rest.empty() && filter::is_cut_by_dictionary(options, take_character(rest));
+			const char32_t first = rest.empty() ? 0 : take_character(rest);
 			const bool goes_on = !run.empty() && run.data() + run.size() >= current.data();
+			const bool is_cut = filter::is_cut_by_dictionary(first) || (goes_on && (first == U'ー' || first == U'ｰ'));
 			run =
 				is_cut ? std::string_view(goes_on ? run.data() : current.data(), current.data() + current.size()) : "";
 			word = as_prefix(token);
@@ -145,6 +161,7 @@ private:
 	void add_phrase(std::string_view text, Conditions &group);
 	void add_implied_phrase(std::string_view text, Conditions &group);
 	void add_prefix(const Item &item, Conditions &group);
+	bool takes_substring(std::string_view run, size_t least_characters) const;
 	void add_other_cuts(const Item &item, Unfinished last, Conditions &any);
 	void add_completions(const Item &item, const Unfinished &last, Conditions &any);
 	void add_text(std::string_view text, Conditions &group, Condition::Kind kind = Condition::kText);
@@ -280,6 +297,14 @@ void WebQuery::Builder::add_item(const Item &item, Conditions &group)
 	else
 		add_unquoted(item, parts);
 	add_joined(needs_all(item) ? Condition::kAll : Condition::kAny, parts, group);
+	/* The dictionary does not see ブラウザ in ウェブブラウザ. A shorter word would be found in too many others. */
+	if (!parts.empty() && is_katakana_word(item.text) && takes_substring(item.text, 4)) {
+		Conditions any = new_list();
+		any.push_back(group.back());
+		group.pop_back();
+		add_text(item.text, any, Condition::kSubstring);
+		add_joined(Condition::kAny, any, group);
+	}
 	if (!item.is_excluded) {
 		const std::string_view text =
 			item.text.substr(0, item.is_prefix ? item.text.find_last_not_of('*') + 1 : item.text.size());
@@ -393,8 +418,13 @@ void WebQuery::Builder::add_phrase(std::string_view text, Conditions &group)
 				all.push_back(token);
 	}
 	const bool needs_text = texts_ < kMaxQueryTexts && loses_something(text);
+	/* A text may have a token in the place of a stopword. */
+	const size_t words =
+		needs_text && has_accented_twins(tokens_) ? written_words(tokens_, text, kMostTextWords + 1, arena_).size() : 0;
+	const bool may_have_gaps = words > tokens.size() && words <= kMostTextWords;
 	/* Even for one token, a phrase lets the operator read a text only once. */
-	const bool is_phrase = tokens.size() > 1 || (needs_text && !tokens.empty() && patterns_ < kMostImpliedPhrases);
+	const bool is_phrase =
+		!may_have_gaps && (tokens.size() > 1 || (needs_text && !tokens.empty() && patterns_ < kMostImpliedPhrases));
 	if (!is_phrase)
 		add_each(span_of(tokens), all);
 	else if (tokens.size() != 2 || all.empty())
@@ -468,21 +498,31 @@ void WebQuery::Builder::add_prefix(const Item &item, Conditions &group)
 	add_joined(Condition::kAny, readings, group);
 }
 
+/* Only an index with the pairs of characters can narrow it. Each of these has three bytes. */
+bool WebQuery::Builder::takes_substring(std::string_view run, size_t least_characters) const
+{
+	return indexes_all_words(tokens_) && tokens_.phrase_matching && has_dictionary(tokens_) &&
+		   run.size() >= 3 * least_characters && texts_ < kMaxQueryTexts;
+}
+
 /* A dictionary cuts a run differently once it is finished, so the last word may begin at any character. ไม่ร can be one
  * word now, and is on the way to the two words of ไม่รองรับ. A short rest begins many words, so it must follow directly. */
 void WebQuery::Builder::add_other_cuts(const Item &item, Unfinished last, Conditions &any)
 {
 	constexpr size_t kLongestWord = 48, kLongestItem = 1000, kShortRest = 6; /* bytes */
-	if (item.text.size() > kLongestItem ||
-		(tokens_.version == 1 && tokens_.tokenizer != filter::Tokenizer::kMultilingual) ||
-		tokens_.tokenizer == filter::Tokenizer::kWhitespace || tokens_.tokenizer == filter::Tokenizer::kCode)
+	if (item.text.size() > kLongestItem || !has_dictionary(tokens_))
 		return;
 	if (last.run.size() > last.source.size()) /* the run may be finished too */
 		add_joined(Condition::kAll, cut(item.text, TextSide::kQuery), any);
+	if (takes_substring(last.run, 3)) {
+		Conditions all = cut({item.text.data(), last.run.data()}, TextSide::kQuery);
+		add_text(last.run, all, Condition::kSubstring);
+		add_joined(Condition::kAll, all, any);
+	}
 	const char *const usual = last.source.data();
 	for (std::string_view rest = last.run; !rest.empty() && patterns_ < kMostImpliedPhrases;) {
 		last.source = rest;
-		if (!filter::is_cut_by_dictionary(tokens_, take_character(rest)) || last.source.size() > kLongestWord ||
+		if (!filter::is_cut_by_dictionary(take_character(rest)) || last.source.size() > kLongestWord ||
 			last.source.data() == usual)
 			continue;
 		last.word = last.source;

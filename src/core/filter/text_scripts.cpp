@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <unicode/uchar.h>
 #include <unicode/uscript.h>
-#include <utility>
 
 #include "core/embed/words.h"
 #include "core/filter/letters.h"
@@ -148,14 +147,12 @@ public:
 			return any_dictionary_word(run, [this](std::string_view word) { return visitors_.words(word, word); });
 		is_changed_ = !has_only_common_ideographs(run) && normalize(run);
 		const std::string_view text = is_changed_ ? normalized_ : run;
-		if (writing == Writing::kKatakana && options_.version < 3)
+		if (writing == Writing::kKatakana)
 			return any_dictionary_word(text, [this](std::string_view word) {
 				return visitors_.words(without_long_vowel(word), source_of(word));
 			});
 		if (side_ != TextSide::kQuery && side_ != TextSide::kQueryForms)
 			return visit_document(text);
-		if (writing == Writing::kKatakana)
-			return visit_katakana_query(text);
 		return writing == Writing::kHangul ? !is_dropped(text) && visit_query_word(without_particle(text))
 										   : visit_query(text);
 	}
@@ -216,22 +213,6 @@ private:
 		return false;
 	}
 
-	/* The dictionary cuts an unknown word into scraps that most texts have. So only cuts between longer pieces count. */
-	bool visit_katakana_query(std::string_view text) const
-	{
-		std::string_view word = text.substr(0, 0);
-		const auto visit = [this](std::string_view whole) {
-			return !is_dropped(whole) && visit_query_word(without_long_vowel(whole));
-		};
-		const auto add = [&](std::string_view piece) {
-			if (std::min(word.size(), piece.size()) >= 3 * kSyllableBytes)
-				return visit(std::exchange(word, piece));
-			word = {word.data(), piece.data() + piece.size()};
-			return false;
-		};
-		return any_dictionary_word(text, add) || (!word.empty() && visit(word));
-	}
-
 	/* The pair between two words favours texts that have them side by side, as in a name that the dictionary lacks. */
 	bool visit_query(std::string_view text) const
 	{
@@ -280,10 +261,10 @@ bool is_of_spaced_word(char32_t character) noexcept
 	return writing == Writing::kSpaced || writing == Writing::kMark;
 }
 
-bool is_cut_by_dictionary(const TextOptions &options, char32_t character) noexcept
+bool is_cut_by_dictionary(char32_t character) noexcept
 {
 	const Writing writing = writing_of(character);
-	return writing == Writing::kUnspaced || (writing == Writing::kKatakana && options.version < 3);
+	return writing == Writing::kUnspaced || writing == Writing::kKatakana;
 }
 
 void normalize_word(const TextOptions &options, std::string *word)

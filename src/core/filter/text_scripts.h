@@ -9,8 +9,6 @@
  * neighbours, and only a query is cut into words. It asks for the pairs within each word, or for the word's
  * only character. Stopwords, Korean particles and the last kana of a Japanese inflection are left out.
  *
- * Version 3 gives grams for katakana too.
- *
  *   side          上海的天气预报
  *   kDocument     上 上海 海 海的 的 的天 天 天气 气 气预 预 预报 报
  *   kQuery        上海 天气 预报
@@ -38,7 +36,7 @@ bool visit_by_script(const TextOptions &options, std::string_view text, TextSide
 bool is_of_spaced_word(char32_t character) noexcept;
 
 /* Whether it is a letter of a script whose documents a dictionary cuts into words. */
-bool is_cut_by_dictionary(const TextOptions &options, char32_t character) noexcept;
+bool is_cut_by_dictionary(char32_t character) noexcept;
 
 /* Brings a word into NFKC, without invisible characters, and into lower case if the options say so. */
 void normalize_word(const TextOptions &options, std::string *word);

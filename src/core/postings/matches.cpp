@@ -76,6 +76,7 @@ private:
 		case Condition::kText:
 		case Condition::kUnstemmed:
 		case Condition::kStopPrefix:
+		case Condition::kSubstring:
 			if (keeps(doubt))
 				std::fill_n(bits, words_, kAllBits);
 			return true;
