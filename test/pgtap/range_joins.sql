@@ -15,12 +15,13 @@ ANALYZE spot, pick;
 CREATE FUNCTION result(statement text, OUT rows text) LANGUAGE plpgsql
 AS $$ BEGIN EXECUTE format('SELECT array_agg(r ORDER BY r) FROM (%s) r', statement) INTO STRICT rows; END $$;
 CREATE FUNCTION exact(statement text) RETURNS text SET vecext.enable_filtered_scan = off RETURN result(statement);
-CREATE FUNCTION work(statement text, counter text) RETURNS int LANGUAGE plpgsql AS $$
+CREATE FUNCTION work(statement text, counter text, bitmap text DEFAULT NULL) RETURNS int LANGUAGE plpgsql AS $$
 DECLARE
 	plan jsonb;
 BEGIN
 	EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || statement INTO plan;
-	RETURN jsonb_path_query_first(plan, 'strict $.** ? (@.Index == "near")') -> counter;
+	plan := jsonb_path_query_first(plan, 'strict $.** ? (@.Index == "near")');
+	RETURN CASE WHEN bitmap IS NULL THEN plan WHEN plan #>> '{Plans,0,Index Name}' = bitmap THEN plan #> '{Plans,0}' END -> counter;
 END $$;
 
 -- Each row has 100 others within the distance 2.
@@ -38,6 +39,8 @@ BEGIN
 		format(form, condition) statement;
 	RETURN NEXT cmp_ok(work(format(replace(pairs, '< 2', '< 0.1'), 'b.id BETWEEN a.id + 1 AND a.id + 20'), 'Rows Checked'), '<=', 200,
 		method || ' reads a window by its B-tree');
+	RETURN NEXT cmp_ok(work(format(replace(pairs, '< 2', '< 0.1'), 'b.id BETWEEN a.id AND a.id + 14000'), 'Actual Loops', 'spot_pkey'),
+		'<=', 2, method || ' makes the bitmap of a wide window only for the first row');
 	-- Lists measure all rows of so tight a cluster, even for the first one.
 	RETURN QUERY SELECT cmp_ok(work(format(probe, 'a.id <> b.id'), 'Rows Matched'), '<', 800, 'a graph ends an EXISTS early')
 	WHERE method = 'hnsw';

@@ -8,6 +8,7 @@
 
 extern "C" {
 #include "optimizer/cost.h"
+#include "optimizer/pathnode.h"
 #include "optimizer/restrictinfo.h"
 #include "utils/selfuncs.h"
 }
@@ -197,6 +198,18 @@ bool has_joined_window(const Path *bitmap)
 	return false;
 }
 
+/* An intersection reads far more entries than it has rows, and the search judges a bitmap by its rows. */
+BitmapHeapPath *by_one_joined_index(PlannerInfo *root, BitmapHeapPath *bitmap)
+{
+	if (!IsA(bitmap->bitmapqual, BitmapAndPath))
+		return bitmap;
+	ListCell *cell;
+	foreach (cell, castNode(BitmapAndPath, bitmap->bitmapqual)->bitmapquals)
+		if (auto *part = static_cast<Path *>(lfirst(cell)); part->param_info != nullptr)
+			return create_bitmap_heap_path(root, part->parent, part, PATH_REQ_OUTER(part), 1, 0);
+	return nullptr;
+}
+
 } /* namespace */
 
 const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, RestrictInfo *join_keys)
@@ -222,6 +235,7 @@ const FilterPaths *with_join_bitmap(PlannerInfo *root, RelOptInfo *rel, const Re
 	constexpr double kMostShare = 0.2;
 	BitmapHeapPath *joined =
 		enable_bitmapscan ? new_bitmap_path(root, rel, bitmap_indexes(root, rel, served), outer) : nullptr;
+	joined = joined != nullptr ? by_one_joined_index(root, joined) : nullptr;
 	if (joined == nullptr ||
 		bitmap_rows(rel, joined) > kMostShare * (own->bitmap != nullptr ? bitmap_rows(rel, own->bitmap) : rel->tuples))
 		return own;

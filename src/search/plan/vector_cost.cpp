@@ -153,6 +153,9 @@ void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const Fi
 	const double reach = goal.two_queries ? 1 : goal.reach;
 	path->startup_cost = plain->startup_cost * kDiscount;
 	path->total_cost = path->startup_cost + (plain->total_cost - plain->startup_cost) * reach * kDiscount;
+	/* Either side of a join can be searched. The one with a bitmap by the join's conditions has a second way. */
+	if (filter.bitmap != nullptr && filter.bitmap->path.param_info != nullptr)
+		cap_cost(path, 1, path->total_cost / 2);
 	if (!goal.ordered)
 		path->total_cost = std::max(path->total_cost, cost_of_wide_range(goal));
 	if (goal.ranged && share <= 0)

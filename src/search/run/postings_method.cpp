@@ -82,7 +82,10 @@ Strategy PostingsMethod::preferred_after(Strategy last) const
 	const auto forced = static_cast<Strategy>(filter_strategy);
 	if (forced > last && forced != Strategy::kAmong && (!needs_bitmap(forced) || search_.bitmap.source != nullptr))
 		return forced;
-	return cheapest_after(outlook(), last);
+	const Strategy cheapest = cheapest_after(outlook(), last);
+	/* A bound may end the postings long before enough rows have passed. */
+	const bool may_end_early = last < Strategy::kLazy && std::isfinite(scope_.max_distance);
+	return cheapest == Strategy::kTable && may_end_early ? Strategy::kLazy : cheapest;
 }
 
 /* Makes the bitmap if that promises to pay, and then chooses by its true size. */

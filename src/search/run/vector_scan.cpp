@@ -298,6 +298,22 @@ void take_lists(VectorScanState *state)
 	state->search.bitmap.expected_rows = estimates.members;
 }
 
+/* The planner can only guess the size of a bitmap that depends on an outer row. If the last one was far larger, this
+ * search begins without one. The nearest rows of a graph need no such help, because that search draws a sample. */
+void learn_from_last_bitmap(VectorScanState *state)
+{
+	constexpr double kFarMore = 8;
+	const PlanBitmap &bitmap = state->search.bitmap;
+	ScanQuery &query = state->search.query;
+	const double factor = bitmap.last_count / std::max(query.estimates.members, 1.0);
+	if (bitmap.members != nullptr || factor < kFarMore || !(query.spec.ranged || state->plan.inverted))
+		return;
+	FilterEstimates &estimates = query.estimates;
+	const double share_in_range = state->plan.inverted ? 1 : estimates.reach / estimates.nodes;
+	estimates.members = std::min(bitmap.last_count, estimates.rows);
+	estimates.matches = std::min(estimates.matches * factor, estimates.members * share_in_range);
+}
+
 /* Detoasted, in the context of the query. */
 NullableDatum evaluate_vector(VectorScanState *state, ExprState *expression)
 {
@@ -326,6 +342,8 @@ void take_query(VectorScanState *state)
 	take_limit(state);
 	if (!state->lists.is_empty())
 		take_lists(state);
+	else
+		learn_from_last_bitmap(state);
 	if (state->bound != nullptr)
 		take_range(state);
 	state->query_ready = true;
