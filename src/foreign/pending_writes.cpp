@@ -12,6 +12,7 @@ extern "C" {
 #include "catalog/namespace.h"
 #include "utils/hsearch.h"
 #include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
 }
 
 #include "foreign/aliases.h"
@@ -51,7 +52,7 @@ struct PointChange {
 
 struct LoggedHead {
 	uint32 bytes, target;
-	CommandId command;
+	CommandId command, statement;
 };
 
 struct SubtransactionStart {
@@ -161,6 +162,15 @@ const WriteTarget *target_of(const PointChange &change)
 	return pending.targets[change.target];
 }
 
+/* A writing CTE can run after its statement's INSERT. It means the old row, and must not change the new one. */
+void refuse_change_of_unseen_row(const PendingRow &row, const PointChange &previous)
+{
+	if (row.target->form.is_guarded() && !target_of(previous)->form.is_guarded() && previous.command >= row.statement)
+		ereport(ERROR, (errcode(ERRCODE_CARDINALITY_VIOLATION),
+						errmsg("one statement cannot insert point %s and then update or delete it", text_of_id(row.id)),
+						errhint("Use separate statements.")));
+}
+
 /* What can fail comes first, so that a rollback finds the index whole. */
 void index_row(const PendingRow &row)
 {
@@ -176,6 +186,8 @@ void index_row(const PendingRow &row)
 	bool is_known = false;
 	auto *point = static_cast<WrittenPoint *>(hash_search(collection.points, &name, HASH_ENTER, &is_known));
 	const int32 previous = is_known ? point->last : kNoChange;
+	if (is_known)
+		refuse_change_of_unseen_row(row, pending.changes[previous]);
 	const bool repeats = is_known && target_of(pending.changes[previous]) == row.target;
 	pending.changes.push_back({pending.indexed, point, row.target->number, row.command, previous,
 							   repeats ? pending.changes[previous].earlier : previous});
@@ -274,7 +286,8 @@ std::span<const WriteTarget *const> all_write_targets()
 void add_pending_row(const WriteTarget *target, std::string_view row)
 {
 	WrittenCollection &collection = *target->collection;
-	const LoggedHead head = {static_cast<uint32>(row.size()), target->number, GetCurrentCommandId(true)};
+	const LoggedHead head = {static_cast<uint32>(row.size()), target->number, GetCurrentCommandId(true),
+							 ActiveSnapshotSet() ? GetActiveSnapshot()->curcid : InvalidCommandId};
 	const int64 place = pending.log.size();
 	if (collection.first_place < 0)
 		renew_local_plans(target->remote);
@@ -306,15 +319,8 @@ PendingRow pending_row_at(int64 place)
 	char *bytes = static_cast<char *>(palloc(head.bytes));
 	pending.log.read(place, bytes, head.bytes);
 	rows::Reader in({bytes, head.bytes});
-	return {pending.targets[head.target],
-			head.command,
-			place + head.bytes,
-			{bytes, head.bytes},
-			id_of_bytes(in.field().value_or("")),
-			in.field(),
-			in.number(),
-			in.number(),
-			in.rest()};
+	return {pending.targets[head.target],         head.command, head.statement, place + head.bytes, {bytes, head.bytes},
+			id_of_bytes(in.field().value_or("")), in.field(),   in.number(),    in.number(),        in.rest()};
 }
 
 int64 end_of_pending_rows()

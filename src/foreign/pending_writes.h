@@ -53,7 +53,8 @@ bool has_pending_writes(const WriteTarget &target, CommandId command);
 struct PendingRow {
 	const WriteTarget *target;
 	CommandId command;
-	int64 next; /* the place of the following row */
+	CommandId statement; /* its scan saw the commands before this one */
+	int64 next;          /* the place of the following row */
 	std::string_view bytes;
 
 	/* The parts of `bytes`: */
