@@ -172,7 +172,10 @@ void Collection::follow(const model::CollectionMetadata &wanted)
 	if (!context_.network || (before->local_points() <= kFewPoints && !alters_tables(before->stored, next)))
 		for (const std::string &path : new_fields)
 			indexes_.build_at_once(turn_for_change(), path, &next.payload_indexes.at(path));
-	store(std::move(next));
+	if (!context_.network && alters_tables(before->stored, next))
+		context_.catalog->change_beside_readers(before->stored, [&] { store(next); });
+	else
+		store(std::move(next));
 	for (const std::string &path : new_fields)
 		context_.issues->resolve(name_, path);
 }
@@ -185,8 +188,6 @@ void Collection::store(StoredCollection next)
 	std::unique_lock columns(columns_, std::defer_lock);
 	if (alters_tables(before->stored, next)) {
 		turn = turn_for_change();
-		if (!context_.network)
-			context_.catalog->await_readers(before->stored);
 		columns.lock();
 	}
 	require_alive();

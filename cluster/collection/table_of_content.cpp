@@ -184,12 +184,21 @@ ChangeOutcome TableOfContent::apply(const MetadataChange &change)
 	}
 	const auto *deletion = std::get_if<DropCollection>(&change);
 	const std::shared_ptr<Collection> doomed = deletion ? opened(deletion->name) : nullptr;
-	if (doomed)
-		context_.catalog->await_readers(doomed->state()->stored);
+	if (!doomed)
+		return apply_in_order(change, nullptr);
+	ChangeOutcome outcome;
+	context_.catalog->change_beside_readers(doomed->state()->stored,
+											[&] { outcome = apply_in_order(change, doomed.get()); });
+	return outcome;
+}
+
+/* While a deletion has waited, a new collection may have taken the name of the `doomed` one. */
+ChangeOutcome TableOfContent::apply_in_order(const MetadataChange &change, const Collection *doomed)
+{
 	const std::lock_guard lock(ordering_);
 	settle_doubts();
-	if (doomed && opened(deletion->name) != doomed) /* a new collection may have taken the name meanwhile */
-		return {.changed = false, .collection = deletion->name};
+	if (doomed && opened(doomed->name()).get() != doomed)
+		return {.changed = false, .collection = doomed->name()};
 	if (std::holds_alternative<AddCollection>(change) || std::holds_alternative<ChangeAliases>(change)) {
 		const std::lock_guard changing(changing_);
 		open_attachments(); /* SQL may have taken or freed a name a moment ago */

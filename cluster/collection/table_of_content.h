@@ -87,6 +87,7 @@ public:
 	void end_calls();
 
 private:
+	ChangeOutcome apply_in_order(const MetadataChange &change, const Collection *doomed);
 	using Aliases = std::map<std::string, std::string>; /* to names of collections */
 
 	std::shared_ptr<Collection> listed(const std::string &name) const; /* under mutex_ or changing_ */

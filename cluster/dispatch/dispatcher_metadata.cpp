@@ -3,6 +3,7 @@
  */
 #include <algorithm>
 
+#include "base/scheduling/lanes.h"
 #include "collection/metadata/placement.h"
 #include "collection/reports.h"
 #include "collection/table_of_content.h"
@@ -35,11 +36,23 @@ void admit(TableOfContent &toc, const collection::MetadataChange &change)
 		toc.write_gate().require_open();
 }
 
+/* On a single node, these can wait for a dump or an index build. */
+void enter_lane_of(const collection::MetadataChange &change)
+{
+	const auto *edit = std::get_if<collection::EditCollection>(&change);
+	const auto *deletion = std::get_if<collection::DropCollection>(&change);
+	if (edit || deletion)
+		scheduling::Worker::enter_lane("changes of collection `" + (edit ? edit->name : deletion->name) + "`",
+									   Cluster::Clock::now() + bounded(UINT64_MAX));
+}
+
 /* Every change of metadata passes here, except those of shards. */
 collection::ChangeOutcome submit(TableOfContent &toc, Cluster *cluster, const collection::MetadataChange &change,
 								 Timeout timeout)
 {
 	admit(toc, change);
+	if (!cluster)
+		enter_lane_of(change);
 	collection::ChangeOutcome outcome = cluster ? cluster->apply(change, bounded(timeout)) : toc.apply(change);
 	if (outcome.error)
 		throw model::Error(*outcome.error);

@@ -54,12 +54,8 @@ void await_lock_holders(Pool &pool, const std::vector<std::string> &tables, cons
 		if (pauses == kShortPauses)
 			spdlog::warn("waiting for {}, which has locked {}", awaited.begin()->second, fmt::join(tables, " or "));
 		std::this_thread::sleep_for(++pauses > kShortPauses ? kLongPause : kShortPause);
-		auto present = lock_holders(pool, tables, "NOT LIKE", except_application);
+		const auto present = lock_holders(pool, tables, "NOT LIKE", except_application);
 		std::erase_if(awaited, [&](const auto &holder) { return !present.contains(holder.first); });
-		if (awaited.empty() && pauses > kShortPauses) {
-			awaited = std::move(present);
-			pauses = 0;
-		}
 	}
 }
 

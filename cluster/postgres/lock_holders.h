@@ -18,7 +18,7 @@ namespace vecext::postgres {
 bool is_locked_by(Pool &pool, const std::vector<std::string> &tables, const std::string &application);
 
 /* Waits until the present holders have ended, except those of that application. If that takes over a second, it logs
- * one of them, and then waits for the new holders too. Pool::end_calls() makes it throw. */
+ * one of them. Pool::end_calls() makes it throw. */
 void await_lock_holders(Pool &pool, const std::vector<std::string> &tables, const std::string &except_application);
 
 } /* namespace vecext::postgres */

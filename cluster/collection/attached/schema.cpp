@@ -204,7 +204,7 @@ BEGIN
 		WHERE conrelid = relation AND contype = 'p' HAVING count(*) = 1
 			-- The partition key may be the id, and the other column a tenant.
 			AND bool_and(attname = 'id' OR attidentity <> '' OR NOT EXISTS (SELECT FROM qdrant_storage.columns_of(relation) k
-				WHERE k.place = ANY (partattrs) AND k.base IN ('int2', 'int4', 'int8', 'uuid', 'point_id')))));
+				WHERE k.place = ANY (partattrs) AND k.base NOT IN ('date', 'timestamp', 'timestamptz')))));
 	IF EXISTS (SELECT FROM qdrant_storage.settings WHERE name = 'cluster') THEN
 		RAISE feature_not_supported USING MESSAGE = 'a peer of a cluster cannot attach tables';
 	ELSIF a.table_name IS NULL THEN

@@ -129,6 +129,9 @@ EXCEPTION WHEN lock_not_available THEN
 END $$;
 )";
 
+/* While this thread is in change_beside_readers(). */
+thread_local std::string limit_of_attempt;
+
 /* ---- who uses the database ---- */
 
 /* What shows that there is one, or "". Poolers may append to a name what differs from session to session. */
@@ -200,7 +203,7 @@ void Catalog::change(const Work &work)
 
 void Catalog::run(const std::string &script)
 {
-	change([&](Connection &connection) { connection.command(lock_limit_ + script); });
+	change([&](Connection &connection) { connection.command(lock_limit_ + limit_of_attempt + script); });
 }
 
 void Catalog::refuse_other_sidecars()
@@ -229,6 +232,8 @@ void Catalog::take_ownership()
 {
 	const std::string table = "qdrant_storage.owner";
 	const bool is_dumped = postgres::is_locked_by(*pool_, {table}, "pg_dump");
+	if (!is_dumped) /* it logs a long wait */
+		postgres::await_lock_holders(*pool_, {table}, "vecextd%");
 	bool is_pooled = false;
 	postgres::run_once(*pool_, [&](Connection &connection) {
 		connection.command(fmt::format("LOCK TABLE {} IN {} EXCLUSIVE MODE", table, is_dumped ? "" : "ACCESS"));
@@ -336,14 +341,26 @@ uint64_t Catalog::next_number()
 			.text(0, 0));
 }
 
-void Catalog::await_readers(const StoredCollection &collection)
+/* The limit grows, so that overlapping readers cannot keep a change out for ever. */
+void Catalog::change_beside_readers(const StoredCollection &collection, const std::function<void()> &attempt)
 {
-	if (collection.attached)
-		return;
+	constexpr int kFirstMilliseconds = 1500, kMostMilliseconds = 3'600'000;
 	std::vector<std::string> tables;
+	tables.reserve(collection.shards.size());
 	for (const shard::ShardState &shard : collection.shards)
 		tables.push_back("qdrant_storage." + shard::shard_table(collection.number, shard.shard));
-	postgres::await_lock_holders(*pool_, tables, "vecextd%");
+	const auto clear = [](std::string *limit) { limit->clear(); };
+	const std::unique_ptr<std::string, decltype(clear)> limit(&limit_of_attempt, clear);
+	for (int milliseconds = kFirstMilliseconds;; milliseconds = std::min(2 * milliseconds, kMostMilliseconds)) {
+		postgres::await_lock_holders(*pool_, tables, "vecextd%");
+		*limit = fmt::format("SET LOCAL lock_timeout = {};\n", milliseconds);
+		try {
+			return attempt();
+		} catch (const postgres::SqlError &error) {
+			if (error.sqlstate() != postgres::kLockNotAvailable)
+				throw;
+		}
+	}
 }
 
 void Catalog::create(const StoredCollection &collection)

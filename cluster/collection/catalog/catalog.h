@@ -69,9 +69,10 @@ public:
 
 	uint64_t next_number(); /* no collection has had it yet */
 
-	/* Before a single node locks the collection's tables: waits for the long transactions of other programs on them.
-	 * Requests go on meanwhile. */
-	void await_readers(const StoredCollection &collection);
+	/* For a change that locks a single node's tables of the collection. It waits for the transactions of other programs
+	 * on them, while requests go on. It then calls `attempt`, whose scripts wait only briefly for a lock. If that was not
+	 * enough, it begins again. */
+	void change_beside_readers(const StoredCollection &collection, const std::function<void()> &attempt);
 
 	/* Rows, tables, indexes and views, as catalog_script.h describes. */
 	void create(const StoredCollection &collection);

@@ -366,8 +366,7 @@ bool can_views_wait(const StoredCollection &before, const StoredCollection &afte
 	const bool has_same_shards = std::ranges::equal(before.placement, after.placement, same_key);
 	const bool moves_replicas =
 		has_same_shards && (after.shards.size() > before.shards.size() || drops_tables(before, after));
-	/* The view of a collection without keys has no check that would notice a new one. */
-	const bool changes_keys = !has_same_shards && !after.sharding.migration && !before.placement.empty();
+	const bool changes_keys = !has_same_shards && !after.sharding.migration;
 	return (moves_replicas || changes_keys) && std::ranges::none_of(before.shards, is_replaced) &&
 		   alter_table_sql(before, after, "").empty() && !before.sharding.migration;
 }

@@ -136,9 +136,9 @@ def test_a_table_that_is_partitioned_by_date_is_read_only(node, sql):
 
 
 def test_a_tenant_is_not_taken_for_the_id(sql):
-    sql("""CREATE TABLE hashed (tenant int, id bigint, v vector(2), PRIMARY KEY (tenant, id)) PARTITION BY HASH (id);
-        GRANT SELECT ON hashed TO qdrant_api""")
-    sql.refuses("22023", "SELECT qdrant_admin.attach_table('hashed')", "id_column")
+    for kind in ("bigint", "text"):
+        sql(f"CREATE TABLE by_{kind} (tenant int, id {kind}, PRIMARY KEY (tenant, id)) PARTITION BY HASH (id)")
+        sql.refuses("22023", f"SELECT qdrant_admin.attach_table('by_{kind}')", "id_column")
 
 
 def test_an_inverted_index_gives_the_distance_and_serves_searches(node, sql):

@@ -164,15 +164,35 @@ def test_a_dump_delays_only_changes_of_tables(node, database):
     config = {"vectors": {"size": 2, "distance": "Dot"}}
     node.put("/collections/old", config)
     node.put(f"{C}/index?wait=true", {"field_name": "dumped", "field_schema": "keyword"})
-    with ThreadPoolExecutor() as pool, slow_dump(node, database):
+    with ThreadPoolExecutor(22) as pool, slow_dump(node, database):
         node.restart()
         changes = [pool.submit(node.delete, path) for path in (f"{C}/index/dumped", "/collections/old")]
         wait_until(lambda: node.log().count("which has locked") >= len(changes), "both changes to wait")
+        retries = [pool.submit(node.delete, "/collections/old") for _ in range(20)]
+        wait_until(lambda: node.log().count("which has locked") > 14, "more changes to wait than updates have turns")
         same(search(node, 20), 200)
         upsert(node)
         node.put("/collections/new", config)
         same([change.done() for change in changes], [False, False])
-    same((changes[1].result(), "dumped" in node.get(C)["payload_schema"]), (True, False))
+    same(sum(deletion.result() for deletion in (changes[1], *retries)), 1)
+    assert "dumped" not in node.get(C)["payload_schema"]
+
+
+def test_overlapping_readers_do_not_keep_a_change_out(node):
+    def read(seconds):
+        while not is_done.is_set():
+            node.psql(f"SELECT pg_sleep({seconds}), count(*) FROM qdrant.c")
+
+    is_done = threading.Event()
+    node.put(f"{C}/index?wait=true", {"field_name": "read", "field_schema": "keyword"})
+    with ThreadPoolExecutor() as pool:
+        readers = pool.map(read, (1.3, 1.7, 2.3))
+        try:
+            wait_until(lambda: node.psql("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep' OFFSET 2"))
+            same(node.delete(f"{C}/index/read?wait=true")["status"], "completed")
+        finally:
+            is_done.set()
+    list(readers)
 
 
 def test_a_frozen_server_stops_neither_timeouts_nor_the_shutdown(node, database):

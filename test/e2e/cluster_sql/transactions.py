@@ -248,6 +248,15 @@ def test_the_insert_of_a_locked_point_clears_columns_that_its_table_lacks(a):
     sql("DROP FOREIGN TABLE bare")
 
 
+def test_a_writing_cte_cannot_remove_what_its_statement_inserts(a):
+    sql = Session(a)
+    for table in ("qdrant.ledger", "qdrant_remote.ledger"):
+        deletion = f"WITH gone AS (DELETE FROM {table} WHERE id = 42 RETURNING id)"
+        sql.refuses("21000", f"{deletion} INSERT INTO {table} (id) VALUES (42)", "point 42")
+        same(sql(f"{deletion} INSERT INTO {table} (id) TABLE gone"), 1)
+        same(sql(f"SELECT payload FROM {table} WHERE id = 42"), [({},)])
+
+
 def test_one_statement_stays_with_one_collection(a):
     sql, other = Session(a), Session(a)
     for name in ("blue", "green"):
@@ -291,6 +300,9 @@ def test_shard_keys_change_beside_an_open_reader(a, b):
     all_see(1, 2)
     b.post("/collections/flats/shards/delete", {"shard_key": 1})
     all_see(2)
+    b.post("/collections/flats/shards/delete", {"shard_key": 2})
+    all_see()
+    add(2, a)
     add(3, b)
     all_see(2, 3)
     reader("COMMIT")
