@@ -50,8 +50,8 @@ public:
 	/* May throw std::bad_alloc. */
 	void add(const postings::Condition &phrase, uint32_t name);
 
-	/* Whether any text that has this kText also has that kPhrase. May throw std::bad_alloc. */
-	bool implies(const postings::Condition &text, const postings::Condition &phrase) const;
+	/* Whether any text that has this kText also has the others: one kPhrase, or tokens. May throw std::bad_alloc. */
+	bool implies(const postings::Condition &text, std::span<const postings::Condition> others) const;
 
 	uint32_t size() const { return phrases_.size() + texts_.size(); }
 	uint32_t most_words() const { return most_words_; }

@@ -77,7 +77,7 @@ FROM (VALUES ('C book', 'C++', false), ('C++ book', 'C', false), ('C++ café', '
 	('C# book', '"c# book"', true), ('ライブハウス', 'ライブラ*', false), ('ウェブブラウザ', 'ブラウザ', true),
 	('メールクライアント', 'クライアント', true), ('サーバ', 'サーバー', true),
 	('アルプス', 'ループ*', false), ('パスワード', 'パスワド', true), ('ユーザー名', '"ユーザ名"', true), ('ーー', '-dog', false),
-	('ウェブブラウザ x', 'x -ブラウザ', false)) cases (body, typed, is_found);
+	('スプリント x', 'x -プリント', true), ('インストール', '"ストール"', false), ('無線イーサネットリンク', '無線イー*', true)) cases (body, typed, is_found);
 SELECT is(ARRAY(SELECT left(body, n) FROM generate_series(1, length(body)) n WHERE finds(body, left(body, n) || '*', 'bare') IS NOT TRUE),
 	'{}', 'no keystroke loses ' || body)
 FROM unnest('{ライブラリ, クライアント, ﾗｲﾌﾗｲﾝ, データベースサーバー, 共有ライブラリ, プラグイン, カーネルコード, มหาวิทยาลัย, ไม่รองรับ, ฮามาดาน, イントロスペクション, ページングプログラム}'::text[]) body;
@@ -183,6 +183,11 @@ SELECT matches(plan_of(format('SELECT count(*) FROM blurb WHERE body @@ ask(%L, 
 	format('"Actual Rows": %1$s[,.].*"Heap Fetches": %1$s[,}]', matches), format('%s reads only its %s matches', typed, matches))
 FROM (VALUES ('"a package"', 2), ('"an package"', 1), ('"keep the"', 1), ('"keep an package"', 3), ('"package in"', 1), ('"to package"', 0),
 	('"the the"', 1), ('"of the"', 1), ('"of a the package"', 1), ('"a tool"', 0)) cases (typed, matches);
+
+DROP INDEX blurb_3;
+CREATE INDEX blurb_3 ON blurb USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer_version": 3, "ascii_folding": true}'));
+SELECT matches(plan_of($$SELECT count(*) FROM blurb WHERE body @@ ask('"the tool package"', 'blurb_3', false)$$),
+	'"Heap Fetches": 0[,}]', 'with folding, the pairs of its tokens narrow a phrase too');
 
 -- A phrase lies within one string of a payload.
 SELECT is(ARRAY[textquery_matches_strings(payload_strings(payload, 'a[].b'), query),

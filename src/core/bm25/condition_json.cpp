@@ -75,8 +75,7 @@ private:
 		return Status::error(ErrorKind::kInvalidParameter, "\"match\" of a text query cannot have %s",
 							 excerpt_of(value.source()).c_str())
 			.hint("A condition is a token, or an object with one of prefix, phrase, text, stopword_prefix, substring, "
-				  "all, any "
-				  "and not. None may be empty.");
+				  "all, any and not. None may be empty.");
 	}
 
 	Status read_parts(const filter::JsonValue &operand, int depth, Condition *condition)

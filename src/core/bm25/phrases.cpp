@@ -96,16 +96,19 @@ void PhraseFinder::add_text(const Condition &text, uint32_t name)
 	}
 }
 
-bool PhraseFinder::implies(const Condition &text, const Condition &phrase) const
+bool PhraseFinder::implies(const Condition &text, std::span<const Condition> others) const
 {
-	if (text.kind != Condition::kText || phrase.kind != Condition::kPhrase || text.word.ends_with('*'))
+	const bool is_phrase = others.size() == 1 && others[0].kind == Condition::kPhrase,
+			   has_twins = has_accented_twins(*options_);
+	const bool are_tokens = std::ranges::count(others, Condition::kToken, &Condition::kind) == std::ssize(others);
+	if (text.kind != Condition::kText || !(is_phrase || (has_twins && are_tokens)) || text.word.ends_with('*'))
 		return false;
-	std::span<const Condition> tokens = phrase.parts();
+	std::span<const Condition> tokens = is_phrase ? others[0].parts() : others;
 	uint32_t words = 0;
 	bool agrees = true;
 	for_each_written_word(*options_, text.word, false, [&](const WrittenWord &word) {
 		agrees = ++words <= kMostTextWords &&
-				 (word.is_dropped ? !has_accented_twins(*options_) : !tokens.empty() && tokens[0].word == word.token);
+				 (word.is_dropped ? !(has_twins && is_phrase) : !tokens.empty() && tokens[0].word == word.token);
 		tokens = tokens.subspan(agrees && !word.is_dropped ? 1 : 0);
 		return agrees;
 	});

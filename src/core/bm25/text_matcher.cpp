@@ -80,9 +80,9 @@ void TextMatcher::compile(const Condition &condition, bool is_enough)
 		phrases_.add(condition, node);
 	else if (condition.kind == Condition::kToken || condition.kind == Condition::kPrefix)
 		(condition.kind == Condition::kToken ? tokens_ : prefixes_).push_back({&condition, node});
-	else if (condition.kind == Condition::kAll && condition.count == 2 &&
-			 phrases_.implies(condition.first[1], condition.first[0]))
-		compile(condition.first[1], is_enough);
+	else if (condition.kind == Condition::kAll && condition.count > 1 &&
+			 phrases_.implies(condition.parts().back(), condition.parts().first(condition.count - 1)))
+		compile(condition.parts().back(), is_enough);
 	else
 		for (const Condition &part : condition.parts())
 			compile(part, is_enough && condition.kind == Condition::kAny);

@@ -105,6 +105,13 @@ std::span<const Condition> choices_for(const filter::TextOptions &options, const
 	return {choices.begin(), choices.size()};
 }
 
+/* Two tokens get their pair from the query's kPhrase. With accented twins, it may have none. */
+bool needs_pair(const filter::TextOptions &options, const WrittenWord &first, const WrittenWord &second)
+{
+	return first.is_dropped || second.is_dropped ||
+		   (has_accented_twins(options) && !(is_lone_ideograph(first.token) && is_lone_ideograph(second.token)));
+}
+
 /* The query has the tokens of a kText beside it. The index can vouch only for a single stopword. */
 Condition stopwords_of_text(const filter::TextOptions &options, std::string_view text, Pairs pairs, Arena arena)
 {
@@ -114,7 +121,7 @@ Condition stopwords_of_text(const filter::TextOptions &options, std::string_view
 	std::span<const Condition> before;
 	for (size_t i = 0; i + (ends_with_prefix ? 1 : 0) < words.size(); i++) {
 		const std::span<const Condition> choices = choices_for(options, words[i], i > 0 && i + 1 < words.size(), arena);
-		if (pairs == Pairs::kStored && i > 0 && (words[i - 1].is_dropped || words[i].is_dropped))
+		if (pairs == Pairs::kStored && i > 0 && needs_pair(options, words[i - 1], words[i]))
 			parts.push_back(pair_condition(before, choices, arena));
 		if (words[i].is_dropped)
 			parts.push_back(

@@ -28,6 +28,9 @@ constexpr uint32_t kMostCutTokens = 3 * kMaxQueryTerms;
 /* The prefixes of a long word take quadratic space. */
 constexpr size_t kMostCutBytes = 16 * kMaxQueryBytes;
 
+/* Of an item that is also tried as a substring, or with other cuts than the dictionary's. */
+constexpr size_t kLongestRecutBytes = 1000;
+
 void add_joined(Condition::Kind kind, const Conditions &parts, Conditions &list)
 {
 	if (!parts.empty())
@@ -298,7 +301,8 @@ void WebQuery::Builder::add_item(const Item &item, Conditions &group)
 		add_unquoted(item, parts);
 	add_joined(needs_all(item) ? Condition::kAll : Condition::kAny, parts, group);
 	/* The dictionary does not see ブラウザ in ウェブブラウザ. A shorter word would be found in too many others. */
-	if (!parts.empty() && is_katakana_word(item.text) && takes_substring(item.text, 4)) {
+	if (!parts.empty() && !item.is_excluded && !item.is_quoted && is_katakana_word(item.text) &&
+		takes_substring(item.text, 4)) {
 		Conditions any = new_list();
 		any.push_back(group.back());
 		group.pop_back();
@@ -502,19 +506,19 @@ void WebQuery::Builder::add_prefix(const Item &item, Conditions &group)
 bool WebQuery::Builder::takes_substring(std::string_view run, size_t least_characters) const
 {
 	return indexes_all_words(tokens_) && tokens_.phrase_matching && has_dictionary(tokens_) &&
-		   run.size() >= 3 * least_characters && texts_ < kMaxQueryTexts;
+		   run.size() >= 3 * least_characters && run.size() <= kLongestRecutBytes && texts_ < kMaxQueryTexts;
 }
 
 /* A dictionary cuts a run differently once it is finished, so the last word may begin at any character. ไม่ร can be one
  * word now, and is on the way to the two words of ไม่รองรับ. A short rest begins many words, so it must follow directly. */
 void WebQuery::Builder::add_other_cuts(const Item &item, Unfinished last, Conditions &any)
 {
-	constexpr size_t kLongestWord = 48, kLongestItem = 1000, kShortRest = 6; /* bytes */
-	if (item.text.size() > kLongestItem || !has_dictionary(tokens_))
+	constexpr size_t kLongestWord = 48, kShortRest = 6; /* bytes */
+	if (item.text.size() > kLongestRecutBytes || !has_dictionary(tokens_))
 		return;
 	if (last.run.size() > last.source.size()) /* the run may be finished too */
 		add_joined(Condition::kAll, cut(item.text, TextSide::kQuery), any);
-	if (takes_substring(last.run, 3)) {
+	if (!item.is_excluded && takes_substring(last.run, last.run.ends_with("ー") ? 2 : 3)) {
 		Conditions all = cut({item.text.data(), last.run.data()}, TextSide::kQuery);
 		add_text(last.run, all, Condition::kSubstring);
 		add_joined(Condition::kAll, all, any);
