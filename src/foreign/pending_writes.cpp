@@ -162,12 +162,14 @@ const WriteTarget *target_of(const PointChange &change)
 	return pending.targets[change.target];
 }
 
-/* A writing CTE can run after its statement's INSERT. It means the old row, and must not change the new one. */
+/* A CTE or a function can write a point after the statement's scan has read it. The statement means the old row, and
+ * must not change the new one. */
 void refuse_change_of_unseen_row(const PendingRow &row, const PointChange &previous)
 {
-	if (row.target->form.is_guarded() && !target_of(previous)->form.is_guarded() && previous.command >= row.statement)
+	if (row.target->form.is_guarded() && target_of(previous)->form.kind != rows::Write::kDelete &&
+		previous.command >= row.statement)
 		ereport(ERROR, (errcode(ERRCODE_CARDINALITY_VIOLATION),
-						errmsg("one statement cannot insert point %s and then update or delete it", text_of_id(row.id)),
+						errmsg("one statement cannot write point %s and then update or delete it", text_of_id(row.id)),
 						errhint("Use separate statements.")));
 }
 

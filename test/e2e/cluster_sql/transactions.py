@@ -248,11 +248,13 @@ def test_the_insert_of_a_locked_point_clears_columns_that_its_table_lacks(a):
     sql("DROP FOREIGN TABLE bare")
 
 
-def test_a_writing_cte_cannot_remove_what_its_statement_inserts(a):
+def test_a_writing_cte_cannot_remove_what_its_statement_writes(a):
     sql = Session(a)
     for table in ("qdrant.ledger", "qdrant_remote.ledger"):
         deletion = f"WITH gone AS (DELETE FROM {table} WHERE id = 42 RETURNING id)"
         sql.refuses("21000", f"{deletion} INSERT INTO {table} (id) VALUES (42)", "point 42")
+        kept = f"kept AS (UPDATE {table} SET vector = NULL WHERE id = 42 RETURNING id)"
+        sql.refuses("21000", f"{deletion}, {kept} INSERT INTO {table} (id) SELECT 43 FROM kept", "point 42")
         same(sql(f"{deletion} INSERT INTO {table} (id) TABLE gone"), 1)
         same(sql(f"SELECT payload FROM {table} WHERE id = 42"), [({},)])
 
