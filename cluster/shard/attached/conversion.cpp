@@ -105,13 +105,13 @@ bool has_exact_input(ColumnType type)
 }
 
 /* The APIs carry numbers as doubles or 64-bit integers. This holds if a longer number of {old} is gone from {value},
- * and {sent} has what such a trip makes of it (wide_numbers.h). */
+ * and {sent} has what such a trip makes of it (wide_numbers.h). From 2^53 on, a double is written with all its digits. */
 constexpr char kRoundsLongNumber[] = R"sql(EXISTS (SELECT
 	FROM jsonb_path_query(pg_catalog.to_jsonb({old}), {numbers}) AS o (n),
 	LATERAL (SELECT o.n::numeric) AS x (n), LATERAL (SELECT CASE WHEN abs(x.n) < 3e-324 THEN 0
 		WHEN abs(x.n) <= 1.7976931348623158e308 THEN x.n::float8 END) AS d (n)
 	WHERE CASE WHEN scale(x.n) = 0 AND x.n BETWEEN -9223372036854775808 AND 18446744073709551615 THEN false
-		WHEN d.n::text::numeric = x.n THEN false
+		WHEN d.n::text::numeric = x.n AND abs(x.n) < 9007199254740992 THEN false
 		WHEN o.n IN (SELECT jsonb_path_query(pg_catalog.to_jsonb({value}), {numbers})) THEN false
 		WHEN d.n IS NULL THEN strpos(({sent})::text, x.n::text) > 0
 		ELSE d.n IN (SELECT jsonb_path_query({sent}, {numbers})::float8) END))sql";

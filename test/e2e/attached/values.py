@@ -55,7 +55,7 @@ def test_values_keep_the_digits_that_a_double_lacks(node, sql):
     sql("CREATE TABLE exact (id int PRIMARY KEY, n numeric, ns numeric[], doc json, rest jsonb, v vector(2))")
     api = attach(node, sql, "exact", f"payload_column => 'rest', {EUCLID}")
     for column, value in [
-        *(("n", number) for number in (LONG, "0.1000000000000000000001", 10**30 + 1)),
+        *(("n", number) for number in (LONG, "0.1000000000000000000001", 10**30 + 1, 123456789 * 10**12)),
         ("ns", f"{{1,{LONG}}}"),
         *((name, f'{{"a": [{number}]}}') for name in ("doc", "rest") for number in (LONG, "1e400", "1e-400")),
     ]:
