@@ -137,8 +137,8 @@ SELECT query, searches(query) FROM unnest(ARRAY[
 	$$SELECT id FROM authors a WHERE id < 4 OR NOT EXISTS (SELECT FROM notes n WHERE author % 50 = a.id AND v <-> '[900.2,3.1,1]' < 20)$$,
 	$$SELECT id FROM authors WHERE id NOT IN (SELECT author FROM notes WHERE v <-> '[900.2,3.1,1]' < 20 ORDER BY v <-> '[900.2,3.1,1]' LIMIT 3)$$,
 	$$SELECT id FROM notes WHERE id NOT IN (SELECT id FROM authors) AND v <-> '[900.2,3.1,1]' < 20$$,
-	$$SELECT id FROM authors EXCEPT SELECT author FROM notes WHERE v <-> '[900.2,3.1,1]' < 20$$,
-	$$SELECT author FROM notes WHERE v <-> '[900.2,3.1,1]' < 20 EXCEPT SELECT id FROM authors$$]) query;
+	$$SELECT id FROM authors EXCEPT SELECT author FROM notes WHERE v <-> '[900.2,3.1,1]' < 2$$,
+	$$SELECT author FROM notes WHERE v <-> '[900.2,3.1,1]' < 2 EXCEPT SELECT id FROM authors$$]) query;
 -- even by a graph of few edges, which does not lead to all rows, there is no row too many
 CREATE TABLE thin (id int, v vector(32));
 INSERT INTO thin SELECT i, (SELECT array_agg(((hashint4(i * 32 + j) & 65535) / 65536.0)::real ORDER BY j)::vector FROM generate_series(1, 32) j)

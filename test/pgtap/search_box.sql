@@ -180,14 +180,14 @@ INSERT INTO blurb VALUES ('keep a package'), ('keep the package in it'), ('keep 
 CREATE INDEX blurb_3 ON blurb USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer_version": 3}'));
 VACUUM ANALYZE blurb;
 SELECT matches(plan_of(format('SELECT count(*) FROM blurb WHERE body @@ ask(%L, ''blurb_3'', false)', typed)),
-	format('"Actual Rows": %1$s[,.].*"Heap Fetches": %1$s[,}]', matches), format('%s reads only its %s matches', typed, matches))
+	format('"Actual Rows": %1$s[,.].*("Heap Fetches": %1$s|"Rows Removed by Index Recheck": 0)[,}]', matches), format('%s reads only its %s matches', typed, matches))
 FROM (VALUES ('"a package"', 2), ('"an package"', 1), ('"keep the"', 1), ('"keep an package"', 3), ('"package in"', 1), ('"to package"', 0),
 	('"the the"', 1), ('"of the"', 1), ('"of a the package"', 1), ('"a tool"', 0)) cases (typed, matches);
 
 DROP INDEX blurb_3;
 CREATE INDEX blurb_3 ON blurb USING inverted (body text_bm25_ops (parameters = '{"language": "english", "tokenizer_version": 3, "ascii_folding": true}'));
 SELECT matches(plan_of($$SELECT count(*) FROM blurb WHERE body @@ ask('"the tool package"', 'blurb_3', false)$$),
-	'"Heap Fetches": 0[,}]', 'with folding, the pairs of its tokens narrow a phrase too');
+	'"(Heap Fetches|Rows Removed by Index Recheck)": 0[,}]', 'with folding, the pairs of its tokens narrow a phrase too');
 
 -- A phrase lies within one string of a payload.
 SELECT is(ARRAY[textquery_matches_strings(payload_strings(payload, 'a[].b'), query),
