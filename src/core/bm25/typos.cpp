@@ -98,7 +98,9 @@ postings::WordFilter Typos::filter() const noexcept
 	const auto accept_inflected = [](const void *typos, std::string_view word) {
 		return static_cast<const Typos *>(typos)->is_near(word);
 	};
-	return {inflections.substr(1), accept, this, has_stems_ ? inflections : "", accept_inflected};
+	/* Where the inflections list whole words, only the word's own token and those like python3 are left to find. */
+	const std::string_view prefix = has_stems_ && stemmer_ == nullptr ? token_ : inflections.substr(1);
+	return {prefix, accept, this, has_stems_ ? inflections : "", accept_inflected};
 }
 
 /* With the second character in front, the first two were swapped, or the first was one too many. */
