@@ -79,7 +79,11 @@ $(BUILD)/extension/%.o: override CXXFLAGS += $(if $(IS_CLANG),,$(GCC_UNITY_FLAGS
 
 -include $(OBJS:.o=.d) $(TRANSPORT).d
 
-$(shlib): $(CORE_LIB)
+# The archive also looks new while the sidecar's build is still writing it.
+$(shlib): $(CORE_LIB) | await-core
+.PHONY: await-core
+await-core: $(CORE_LIB)
+	@! command -v flock >/dev/null || [ ! -e $(BUILD)/core/lock ] || flock $(BUILD)/core/lock true
 
 # Objects for another PostgreSQL are compiled again. They wait for the core, whose build takes all cores.
 SERVER_STAMP = $(BUILD)/extension/postgresql-$(MAJORVERSION)
