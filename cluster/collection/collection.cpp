@@ -146,8 +146,30 @@ void Collection::adopt(const model::CollectionMetadata &wanted)
 {
 	const std::lock_guard lock(changing_);
 	adopt_catalog();
-	if (wanted.revision > metadata()->revision)
+	if (wanted.revision <= metadata()->revision)
+		return;
+	try {
 		follow(wanted);
+	} catch (const postgres::SqlError &error) {
+		if (context_.network && error.sqlstate() == postgres::kLockNotAvailable)
+			follow_placement(wanted);
+		throw;
+	}
+}
+
+/* A change of columns or indexes can wait for a reader for hours. Later changes of shard keys and replicas go ahead of
+ * it, because reads would be wrong without them. The revision stays, so the rest is tried again. */
+void Collection::follow_placement(const model::CollectionMetadata &wanted)
+{
+	adopt_catalog();
+	const StatePtr before = state();
+	model::CollectionMetadata partial = *before->metadata;
+	if (partial.sharding.migration || wanted.sharding.migration || partial.ring != wanted.ring)
+		return;
+	partial.shards = placement_without_new_tables(before->stored, wanted.shards, context_.settings.peer_id);
+	partial.sharding = wanted.sharding;
+	if (partial.shards != before->stored.placement)
+		follow(partial);
 }
 
 void Collection::amend(const Amend &change)

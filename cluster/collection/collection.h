@@ -133,6 +133,7 @@ private:
 	/* With changing_ held. */
 	void adopt_catalog();
 	void follow(const model::CollectionMetadata &wanted);
+	void follow_placement(const model::CollectionMetadata &wanted);
 	void store(StoredCollection next);
 	void alter_catalog(const StoredCollection &before, StoredCollection *after);
 	bool alter_beside_readers(const StoredCollection &before, StoredCollection *after);

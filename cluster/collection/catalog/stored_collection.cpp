@@ -4,6 +4,7 @@
 #include "collection/catalog/stored_collection.h"
 
 #include <algorithm>
+#include <set>
 
 #include "collection/catalog/storage_upgrade.h"
 #include "collection/metadata/config_change.h"
@@ -136,6 +137,24 @@ void refuse_lost_tables(const StoredCollection &before, const model::CollectionM
 			throw model::internal("the database of peer " + std::to_string(self) +
 								  " has lost its shards of collection `" + wanted.name +
 								  "`. Restore the database, delete the collection, or remove the peer with force=true");
+}
+
+model::Placement placement_without_new_tables(const StoredCollection &before, model::Placement wanted,
+											  model::PeerId self)
+{
+	std::set<std::optional<model::ShardKey>> waiting;
+	for (auto &[id, shard] : wanted) {
+		if (!shard.replicas.contains(self) || find_table(before, id, shard.table_of(self)))
+			continue;
+		if (before.placement.contains(id))
+			shard = before.placement.at(id);
+		else
+			waiting.insert(shard.key);
+	}
+	std::erase_if(wanted, [&](const auto &entry) {
+		return waiting.contains(entry.second.key) && !before.placement.contains(entry.first);
+	});
+	return wanted;
 }
 
 const shard::ShardState *find_table(const StoredCollection &stored, model::ShardId shard, model::Stamp stamp)

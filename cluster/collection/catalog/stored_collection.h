@@ -50,6 +50,11 @@ void put_off_new_indexes(const StoredCollection &before, StoredCollection *after
 /* Throws if `self` lacks the table of an active replica. An empty one would pass for the lost one. */
 void refuse_lost_tables(const StoredCollection &before, const model::CollectionMetadata &wanted, model::PeerId self);
 
+/* As much of `wanted` as needs no new table of `self`. A shard that needs one keeps its old replicas. A new shard key
+ * that needs one is left out. */
+model::Placement placement_without_new_tables(const StoredCollection &before, model::Placement wanted,
+											  model::PeerId self);
+
 /* Null when it has no such table, column or suffix. */
 const shard::ShardState *find_table(const StoredCollection &stored, model::ShardId shard, model::Stamp stamp);
 const StoredVector *find_column(const StoredCollection &stored, const std::string &column);

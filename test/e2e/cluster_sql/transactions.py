@@ -311,3 +311,34 @@ def test_shard_keys_change_beside_an_open_reader(a, b):
     wait_until(lambda: sql("SELECT id FROM qdrant_local.flats") == [("2",)], "the new views")
     all_see(2, 3)
     b.delete("/collections/flats")
+
+
+@pytest.mark.parametrize(
+    "change", [("DELETE", "index/f", None), ("PUT", "vectors/w", {"dense": {"size": 2, "distance": "Dot"}})]
+)
+def test_shard_keys_go_ahead_of_a_change_that_waits_for_a_reader(a, b, change):
+    def add(key, peer):
+        b.put("/collections/cellars/shards?timeout=2", {"shard_key": key, "placement": [peer.id]})
+        b.put("/collections/cellars/points?wait=true", {"shard_key": key, "points": [{"id": key, "vector": {}}]})
+
+    def listed():
+        answer = a.request("POST", "/collections/cellars/points/scroll", {})
+        return answer.status == 200 and [point["id"] for point in answer.body["result"]["points"]]
+
+    sql, reader = Session(a), Session(a)
+    sql.create("cellars", sharding_method="custom", shard_number=1)
+    add(1, a)
+    add(2, a)
+    b.put("/collections/cellars/index?wait=true", {"field_name": "f", "field_schema": "keyword"})
+    reader("BEGIN; SELECT id FROM qdrant.cellars")
+    method, path, body = change
+    b.request(method, f"/collections/cellars/{path}?timeout=1", body)
+    b.post("/collections/cellars/shards/delete?timeout=2", {"shard_key": 2})
+    add(3, b)
+    wait_until(lambda: listed() == [1, 3], "the keys beside the reader")
+    same(sql("SELECT id::bigint FROM qdrant.cellars ORDER BY 1"), [(1,), (3,)])
+    reader("COMMIT")
+    for part in ("config", "payload_schema"):
+        wait_until(lambda part=part: a.get("/collections/cellars")[part] == b.get("/collections/cellars")[part], part)
+    same(listed(), [1, 3])
+    b.delete("/collections/cellars")
