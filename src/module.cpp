@@ -11,7 +11,9 @@ extern "C" {
 #include "catalog/objectaccess.h"
 #include "optimizer/plancat.h"
 #include "optimizer/planner.h"
+#include "parser/analyze.h"
 #include "storage/ipc.h"
+#include "tcop/utility.h"
 #include "utils/guc.h"
 #include "utils/selfuncs.h"
 }
@@ -38,6 +40,7 @@ extern "C" {
 #include "payload/payload_outdated.h"
 #include "payload/read/listing.h"
 #include "payload/same_entries.h"
+#include "pg/overloads.h"
 #include "pg/settings.h"
 #include "pg/statement_memory.h"
 #include "pg/storage/hot_updates.h"
@@ -55,6 +58,8 @@ namespace {
 
 /* The hooks of libraries that were loaded earlier. Each may be null. */
 struct {
+	post_parse_analyze_hook_type analyzed;
+	ProcessUtility_hook_type utility;
 	planner_hook_type planner;
 	get_relation_info_hook_type relation_info;
 	get_relation_stats_hook_type relation_stats;
@@ -65,6 +70,21 @@ struct {
 	shmem_request_hook_type shmem_request;
 	shmem_startup_hook_type shmem_startup;
 } earlier_hooks;
+
+void on_analyzed(ParseState *parser, Query *query, JumbleState *jumble)
+{
+	pg::refuse_overloads(query);
+	if (earlier_hooks.analyzed)
+		earlier_hooks.analyzed(parser, query, jumble);
+}
+
+void on_utility(PlannedStmt *statement, const char *text, bool is_read_only, ProcessUtilityContext context,
+				ParamListInfo parameters, QueryEnvironment *environment, DestReceiver *receiver, QueryCompletion *done)
+{
+	const ProcessUtility_hook_type run = earlier_hooks.utility ? earlier_hooks.utility : standard_ProcessUtility;
+	run(pg::refuse_overloads_in_index(statement, text), text, is_read_only, context, parameters, environment, receiver,
+		done);
+}
 
 PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamListInfo parameters)
 {
@@ -155,6 +175,8 @@ void on_shmem_startup()
 
 void set_hooks()
 {
+	earlier_hooks.analyzed = std::exchange(post_parse_analyze_hook, on_analyzed);
+	earlier_hooks.utility = std::exchange(ProcessUtility_hook, on_utility);
 	earlier_hooks.planner = std::exchange(planner_hook, on_planner);
 	earlier_hooks.relation_info = std::exchange(get_relation_info_hook, on_relation_info);
 	earlier_hooks.relation_stats = std::exchange(get_relation_stats_hook, on_relation_stats);
@@ -182,6 +204,7 @@ void _PG_init(void)
 {
 	vecext::hnsw::load_pgvector_first(); /* it can fail, so nothing is defined before */
 	vecext::pg::define_settings();
+	vecext::pg::define_overload_check();
 	vecext::search::define_filtered_scan();
 	vecext::hnsw::define_copies();
 	vecext::hnsw::define_measuring();

@@ -6,6 +6,7 @@
 #include <fmt/core.h>
 
 #include "postgres/conninfo.h"
+#include "postgres/open_schema.h"
 
 namespace vecext::postgres {
 
@@ -13,7 +14,8 @@ namespace {
 
 /* Triggers and policies expect the role's usual search_path. */
 constexpr char kApiSession[] = R"(
-SELECT session_user, concat_ws(', ', (SELECT typnamespace::regnamespace FROM pg_type WHERE oid = {}), nullif(reset_val, ''))
+SELECT session_user, concat_ws(', ', (SELECT typnamespace::regnamespace FROM pg_type WHERE oid = {}), nullif(reset_val, '')),
+	current_setting('{}', true)
 FROM pg_settings WHERE name = 'search_path')";
 
 /* Without a database's name, libpq takes the user's. */
@@ -30,7 +32,7 @@ std::string as_api_role(const std::string &conninfo)
 /* A pooler may log in as another role than its client named, and that role may pass all policies. */
 void prepare_api_session(Connection &connection)
 {
-	const Result found = connection.command(fmt::format(kApiSession, connection.types().point_id));
+	const Result found = connection.command(fmt::format(kApiSession, connection.types().point_id, kRefuseOverloads));
 	if (found.text(0, 0) != "qdrant_api")
 		throw model::internal("attached tables need a session of the role qdrant_api, not of \"" + found.text(0, 0) +
 							  "\". Set postgres.api_url");
@@ -39,6 +41,8 @@ void prepare_api_session(Connection &connection)
 						  {"timezone", "UTC"},
 						  {"extra_float_digits", "1"},
 						  {"vecext.hot_payload_updates", "off"}});
+	if (!found.is_null(0, 2)) /* this role exists to run the code of the tables' owners */
+		connection.configure({{kRefuseOverloads, "off"}});
 	connection.pass_claims();
 }
 

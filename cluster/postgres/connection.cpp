@@ -16,6 +16,7 @@
 
 #include "base/scheduling/caller.h"
 #include "postgres/hosts.h"
+#include "postgres/open_schema.h"
 #include "postgres/session_wait.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
@@ -39,6 +40,7 @@ constexpr char kServerStart[] = "extract(epoch FROM pg_postmaster_start_time())"
  * It keeps the three settings here apart for each client. But our name would stay on its idle
  * sessions, where the next start would take it for a running sidecar. */
 constexpr char kGreeting[] = R"(SET standard_conforming_strings = on; SET client_encoding = 'UTF8';
+SET LOCAL search_path = pg_catalog;
 SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', false) END, {}, home,
 	to_regtype(home || '.point_id')::oid, to_regtype(home || '.vector')::oid,
 	to_regtype(home || '.sparsevec')::oid, to_regtype(home || '.multivec')::oid,
@@ -50,7 +52,9 @@ SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', 
 	CASE WHEN to_regprocedure(home || '.inverted_vector_l2_traits(internal)') IS NULL THEN NULL
 		WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('inverted.effort', true) END,
 	nullif(datlocprovider = 'b' OR datlocprovider = 'c' AND datcollate ~* '^(C|POSIX|C\.UTF-?8)$', false),
-	nullif(datlocprovider = 'c' AND datctype ~* '^(C|en_..)\.UTF-?8$', false)
+	nullif(datlocprovider = 'c' AND datctype ~* '^(C|en_..)\.UTF-?8$', false),
+	CASE WHEN home IS NULL OR to_regtype(home || '.vector(1)') IS NOT NULL
+		THEN current_setting('vecext.refuse_untrusted_overloads', true) END
 FROM (SELECT * FROM pg_database WHERE datname = current_database()) AS own LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension e
 	WHERE extname IN ('vecext', 'vector') -- the name that requires the other one has no objects
 	ORDER BY EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (e.tableoid, e.oid, e.tableoid))
@@ -136,6 +140,10 @@ void Connection::prepare_session(Deadline deadline)
 		settings["vecext.hot_payload_updates"] = "on";
 	if (!found.is_null(0, 2))
 		settings["search_path"] = "qdrant_storage, " + found.text(0, 2); /* pg_catalog comes first by default */
+	if (!found.is_null(0, 12))
+		settings[kRefuseOverloads] = "on";
+	if (!found.is_null(0, 2)) /* a pooler's other sessions must load the library too */
+		guard("pg_catalog.to_regtype(" + quote_literal(found.text(0, 2) + ".vector(1)") + ") IS NOT NULL");
 	if (is_pooled_) /* quoting must not depend on a pooler's care */
 		settings.insert({{"standard_conforming_strings", "on"}, {"client_encoding", "UTF8"}});
 	else

@@ -50,7 +50,7 @@ void Connection::guard(const std::string &condition)
 
 std::string Connection::guard_query() const
 {
-	return "SELECT CASE WHEN NOT (" + guards_ + ") THEN current_setting('" + kGuardAlarm + "') END";
+	return "SELECT CASE WHEN NOT (" + guards_ + ") THEN pg_catalog.current_setting('" + kGuardAlarm + "') END";
 }
 
 bool Connection::is_guard_alarm(std::string_view sqlstate, std::string_view message) const
@@ -71,7 +71,7 @@ void Connection::queue_own_transaction()
 {
 	std::string sql = guard_query();
 	for (const auto &[name, value] : transaction_settings())
-		sql += ", set_config(" + quote_literal(name) + ", " + quote_literal(value) + ", true)";
+		sql += ", pg_catalog.set_config(" + quote_literal(name) + ", " + quote_literal(value) + ", true)";
 	queue_command(kBeginOwn);
 	queue_command(sql);
 	waiting_commands_.clear();

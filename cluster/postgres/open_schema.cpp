@@ -20,8 +20,8 @@ ORDER BY rolname LIMIT 1)";
 void warn_of_open_schema(Connection &connection)
 {
 	if (const Result found = connection.command(kCreatorInSchema); found.rows() > 0)
-		spdlog::warn("role {} can create objects in schema {}, which vecextd searches as a superuser. So that role can "
-					 "become a superuser. Give it a schema of its own, and revoke that privilege",
+		spdlog::warn("role {} can create objects in schema {}, which vecextd searches as a superuser. "
+					 "Give it a schema of its own, and revoke that privilege",
 					 found.text(0, 0), found.text(0, 1));
 }
 

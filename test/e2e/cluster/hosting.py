@@ -111,6 +111,18 @@ def test_an_application_in_the_extensions_schema_hides_no_builtin_and_is_named(n
     node.put("/collections/beside", {"vectors": {"size": 2, "distance": "Dot"}})
 
 
+def test_its_overloads_do_not_run_as_vecextd(node):
+    node.psql("""SET ROLE shop; CREATE SEQUENCE calls;
+        CREATE FUNCTION count(point_id) RETURNS bigint RETURN nextval('calls');
+        CREATE FUNCTION unnest(text[]) RETURNS text RETURN nextval('calls')::text;
+        CREATE FUNCTION format(text, text) RETURNS text RETURN nextval('calls')::text;""")
+    answer = node.request("PUT", "/collections/overloaded", {"vectors": {"size": 2, "distance": "Dot"}})
+    assert "untrusted overload" in str(answer.body), answer
+    same(node.psql("SELECT is_called FROM calls"), "f")
+    node.psql("DROP OWNED BY shop")
+    node.put("/collections/overloaded", {"vectors": {"size": 2, "distance": "Dot"}})
+
+
 def test_it_runs_as_a_nameless_process_1_on_a_read_only_root(peer):
     peer.program = shutil.copy(peer.program, peer.directory)
     peer.storage.mkdir()
