@@ -47,6 +47,7 @@ extern "C" {
 #include "search/plan/late_rows.h"
 #include "search/plan/list_lookups.h"
 #include "search/plan/named_queries.h"
+#include "search/plan/range_estimate.h"
 #include "search/plan/unread_distance.h"
 #include "search/plan/vector_path.h"
 #include "search/run/lazy_merge.h"
@@ -91,7 +92,9 @@ PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamLis
 	const planner_hook_type plan = earlier_hooks.planner ? earlier_hooks.planner : standard_planner;
 	search::expose_named_queries(query);
 	search::allow_list_lookups(query);
+	const Cost outer_risk = search::exchange_risk_of_bounds(0);
 	PlannedStmt *statement = plan(query, text, options, parameters);
+	statement->planTree->total_cost += search::exchange_risk_of_bounds(outer_risk);
 	search::drop_unread_distances(statement);
 	return statement;
 }

@@ -6,11 +6,15 @@ SET max_parallel_workers_per_gather = 0;
 SET jit = off;
 CREATE TABLE spot AS SELECT i AS id, i % 499 AS tenant,
 	ARRAY(SELECT sin((i % 150 + 1)::float8 * j * j) + 0.2 * random() FROM generate_series(1, 96) j)::vector(96) AS v
-	FROM generate_series(1, 15000) i;
+	FROM generate_series(1, 24000) i;
 ALTER TABLE spot ADD PRIMARY KEY (id);
 CREATE INDEX ON spot (tenant);
 CREATE TABLE pick AS SELECT generate_series(1, 15000, 47) AS id;
 ANALYZE spot, pick;
+CREATE ROLE spot_reader;
+GRANT SELECT ON spot TO spot_reader;
+ALTER TABLE spot ENABLE ROW LEVEL SECURITY;
+CREATE POLICY seen ON spot USING (tenant % 3 <> 0);
 
 CREATE FUNCTION result(statement text, OUT rows text) LANGUAGE plpgsql
 AS $$ BEGIN EXECUTE format('SELECT array_agg(r ORDER BY r) FROM (%s) r', statement) INTO STRICT rows; END $$;
@@ -29,13 +33,17 @@ CREATE FUNCTION test_method(method text) RETURNS SETOF text LANGUAGE plpgsql AS 
 DECLARE
 	pairs text := 'SELECT a.id AS a, b.id AS b FROM spot a JOIN spot b ON a.v <-> b.v < 2 AND %s WHERE a.id <= 10';
 	probe text := 'SELECT id FROM spot a WHERE id <= 10 AND EXISTS (SELECT FROM spot b WHERE a.v <-> b.v < 2 AND %s)';
+	nearest text := 'SELECT a.id AS a, b.id AS b FROM spot a,
+		LATERAL (SELECT id FROM spot WHERE id BETWEEN a.id AND a.id + %s ORDER BY v <-> a.v LIMIT 10) b WHERE a.id <= 10';
+	latest text := 'SELECT id FROM spot WHERE v <-> %L < %s ORDER BY id DESC LIMIT 20';
 	query vector := (SELECT v FROM spot WHERE id = 1);
+	half float8 := (SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY v <-> query) FROM spot);
 	tenth float8 := (SELECT percentile_disc(0.12) WITHIN GROUP (ORDER BY v <-> query) FROM spot);
 BEGIN
 	EXECUTE format('CREATE INDEX near ON spot USING %s (v vector_l2_ops)', method);
 	RETURN QUERY SELECT is(result(statement), exact(statement), method || ': ' || statement)
 	FROM unnest(ARRAY[pairs, probe]) form, unnest(ARRAY['b.id BETWEEN a.id + 1 AND a.id + 149 + a.id % 2',
-		'b.id BETWEEN a.id AND a.id + 9000', 'b.tenant = a.tenant', 'b.id + 0 > 14850 + 2 * a.id - 5']) condition,
+		'b.id BETWEEN a.id AND a.id + 9000', 'b.tenant = a.tenant', 'b.id + 0 > 23850 + 2 * a.id - 5']) condition,
 		format(form, condition) statement;
 	RETURN NEXT cmp_ok(work(format(replace(pairs, '< 2', '< 0.1'), 'b.id BETWEEN a.id + 1 AND a.id + 20'), 'Rows Checked'), '<=', 200,
 		method || ' reads a window by its B-tree');
@@ -46,8 +54,40 @@ BEGIN
 	WHERE method = 'hnsw';
 	RETURN NEXT is(work(format('SELECT FROM spot JOIN pick USING (id) WHERE v <-> %L < %s', query, tenth), 'Searches'), NULL,
 		method || ' leaves a middling bound to a narrow join');
+	RETURN NEXT cmp_ok(work(format(nearest, 14000), 'Rows Checked'), '<', 14000, method || ' searches a wide window of each outer row');
+	RETURN NEXT is(result(format(nearest, 30)), exact(format(nearest, 30)), method || ' is exact in a narrow one');
+
+	PREPARE latest (vector, float8) AS SELECT id FROM spot WHERE v <-> $1 < $2 ORDER BY id DESC LIMIT 20;
+	PREPARE picked (vector, float8) AS SELECT id FROM spot JOIN pick USING (id) WHERE v <-> $1 < $2;
+	RETURN QUERY SELECT is(count(work(format('EXECUTE %s (%L, 20)', name, query), 'Searches')), 0::bigint,
+		format('%s leaves a loose bound to the other index in all runs of %s', method, name))
+	FROM unnest('{latest,picked}'::text[]) name, generate_series(1, 8) GROUP BY name;
+	DEALLOCATE latest;
+	DEALLOCATE picked;
+
+	SET ROLE spot_reader;
+	RETURN NEXT is(work(format(latest, query, 20), 'Searches'), NULL, method || ' sees a loose bound under a policy');
+	RETURN NEXT isnt(work(format(latest, query, 0.1), 'Searches'), NULL, method || ' sees a tight one');
+	RESET ROLE;
+	EXECUTE format('ALTER POLICY seen ON spot USING ((v <-> %L >= %s) IS TRUE)', query, half + 0.2);
+	SET ROLE spot_reader;
+	RETURN NEXT is(work(format(latest, query, half), 'Plan Rows'), coalesce(work(format(latest, query, 0.1), 'Plan Rows'), -1),
+		method || ' counts no hidden row in its estimate');
+	RESET ROLE;
+	ALTER POLICY seen ON spot USING (tenant % 3 <> 0);
 	DROP INDEX near;
 END $$;
 SELECT test_method(method) FROM unnest('{hnsw,inverted}'::text[]) method;
 
+CREATE TABLE note AS SELECT i AS id, format('w%s w%s', i % 7, i % 13) AS body FROM generate_series(1, 40000) i;
+ALTER TABLE note ADD PRIMARY KEY (id);
+CREATE INDEX near ON note USING inverted (body text_bm25_ops);
+ANALYZE note;
+SET plan_cache_mode = force_generic_plan;
+PREPARE ranked (int, int) AS SELECT id FROM note WHERE id BETWEEN $1 AND $2 ORDER BY body <#> to_textquery('w3 w11', 'near') LIMIT 10;
+SELECT cmp_ok(work('EXECUTE ranked (1, 39000)', 'Actual Rows', 'note_pkey'), '<', 4000, 'a text search gives up the bitmap of a wide window');
+SELECT is(work('EXECUTE ranked (1, 50)', 'Rows in Bitmap'), 50, 'and uses that of a narrow one');
+
+DROP OWNED BY spot_reader;
+DROP ROLE spot_reader;
 SELECT * FROM finish();

@@ -3,6 +3,7 @@
  * wrong, so a search draws random nodes. The same index and query always give the same answer.
  */
 #include <algorithm>
+#include <optional>
 
 #include "hnsw/search/index_search.h"
 
@@ -46,11 +47,12 @@ struct RangeSample {
 	BlockNumber blocks;
 	pg_prng_state random;
 	uint32 nodes, within;
+	candidates::RowFilter *filter;
 };
 
 RangeSample begin_sample(IndexSearch *search, float range)
 {
-	RangeSample sample = {search, range, RelationGetNumberOfBlocks(search->reader.index), {}, 0, 0};
+	RangeSample sample = {search, range, RelationGetNumberOfBlocks(search->reader.index), {}, 0, 0, nullptr};
 	pg_prng_seed(&sample.random, 0);
 	return sample;
 }
@@ -65,12 +67,18 @@ void measure_nodes(RangeSample *sample, uint32 count)
 	for (uint32 i = 0; i < count * kTriesPerNode && sample->nodes < end && sample->within < kEnoughWithin; i++) {
 		CHECK_FOR_INTERRUPTS();
 		const uint32 id = random_node(search->reader.handle->format, sample->blocks, &sample->random);
+		std::optional<RowId> row;
+		bool is_within = false;
 		detail::visit_scored(search->reader.graph, id, [&](const NodeHeader &header, const void *value) {
 			if (!holds_rows(header))
 				return;
-			sample->nodes++;
-			sample->within += search->query.core.score({value, header.norm}) <= sample->range;
+			row = header.rows[0];
+			is_within = search->query.core.score({value, header.norm}) <= sample->range;
 		});
+		if (!row || !passes_filter(sample->filter, tid_of(*row)))
+			continue;
+		sample->nodes++;
+		sample->within += is_within;
 	}
 }
 
@@ -93,6 +101,7 @@ void measure_from_rows(RangeSample *sample, const MetaPage &meta)
 		NodeHeader header;
 		Datum query;
 		if (!read_node(search->reader.graph, random_node(meta.format, sample->blocks, &sample->random), &header) ||
+			!passes_filter(sample->filter, tid_of(header.rows[0])) ||
 			!pages::fetch_heap_value(values, tid_of(header.rows[0]), &query))
 			continue;
 		search->given.value = {query, false};
@@ -137,7 +146,7 @@ double share_within(IndexSearch *search, float range)
 	return share_of(sample);
 }
 
-double sample_index(Oid index_id, bool by_cosine, const Const *query, double distance)
+double sample_index(Oid index_id, bool by_cosine, const Const *query, double distance, candidates::RowFilter *filter)
 {
 	Relation index = index_open(index_id, NoLock); /* the planner holds a lock */
 	candidates::SearchStats stats = {};
@@ -145,6 +154,7 @@ double sample_index(Oid index_id, bool by_cosine, const Const *query, double dis
 	MemoryContext caller = MemoryContextSwitchTo(search->reader.context);
 	begin_query(search, {.by_cosine = by_cosine});
 	RangeSample sample = begin_sample(search, graph_distance(search, distance));
+	sample.filter = filter;
 	if (query == nullptr) {
 		measure_from_rows(&sample, search->meta);
 	} else if (search->meta.state.entry_point != kNoNode) {

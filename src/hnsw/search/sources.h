@@ -11,6 +11,7 @@
 
 #include <optional>
 
+#include "candidates/row_filter.h"
 #include "candidates/source.h"
 #include "hnsw/pages/options.h"
 #include "pg/filter_rows.h"
@@ -151,8 +152,8 @@ double share_within(IndexSearch *search, float range);
 
 /* ---- for the planner, which holds a lock on the index ---- */
 
-/* The same share for an SQL distance. `query` is null where it is not known. */
-double sample_index(Oid index_id, bool by_cosine, const Const *query, double distance);
+/* The same share for an SQL distance. `query` is null where it is not known. `filter` may be null. */
+double sample_index(Oid index_id, bool by_cosine, const Const *query, double distance, candidates::RowFilter *filter);
 
 /* Whether the index is one by inner product, and has the option `normalized`. */
 bool serves_cosine(Relation index);

@@ -37,7 +37,7 @@ bool draw_indexed_row(SegmentReader &reader, const MetaPage &meta, pg_prng_state
 }
 
 std::optional<double> measure_drawn_rows(Relation index, pages::HeapValues *values, FmgrInfo *function,
-										 const Const *query, double distance)
+										 const Const *query, double distance, candidates::RowFilter *filter)
 {
 	const MetaPage meta = read_meta(index);
 	SegmentReader reader(index, meta);
@@ -49,7 +49,7 @@ std::optional<double> measure_drawn_rows(Relation index, pages::HeapValues *valu
 		CHECK_FOR_INTERRUPTS();
 		postings::RowEntry row = {};
 		Datum value = 0;
-		if (!draw_indexed_row(reader, meta, &random, &row) ||
+		if (!draw_indexed_row(reader, meta, &random, &row) || !passes_filter(filter, tid_of(row.row())) ||
 			!pages::fetch_heap_value(values, tid_of(row.row()), &value))
 			continue;
 		if (from == nullptr) {
@@ -67,7 +67,8 @@ std::optional<double> measure_drawn_rows(Relation index, pages::HeapValues *valu
 
 } /* namespace */
 
-std::optional<double> sample_range(Oid index_id, Oid function, const Const *query, double distance)
+std::optional<double> sample_range(Oid index_id, Oid function, const Const *query, double distance,
+								   candidates::RowFilter *filter)
 {
 	if (!ActiveSnapshotSet() || (query != nullptr && query->constisnull))
 		return std::nullopt;
@@ -76,7 +77,7 @@ std::optional<double> sample_range(Oid index_id, Oid function, const Const *quer
 	pages::HeapValues *values = pages::open_heap_values(table, index, GetActiveSnapshot());
 	FmgrInfo call;
 	fmgr_info(function, &call);
-	const std::optional<double> share = measure_drawn_rows(index, values, &call, query, distance);
+	const std::optional<double> share = measure_drawn_rows(index, values, &call, query, distance, filter);
 	pages::close_heap_values(values);
 	table_close(table, NoLock);
 	index_close(index, NoLock);

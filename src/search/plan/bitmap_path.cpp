@@ -14,6 +14,7 @@ extern "C" {
 }
 
 #include "search/plan/list_conditions.h"
+#include "search/plan/query_level.h"
 #include "search/plan/search_goal.h"
 
 namespace vecext::search {
@@ -80,29 +81,13 @@ List *bitmap_indexes(PlannerInfo *root, const RelOptInfo *rel, const RestrictInf
 	return indexes;
 }
 
-bool has_parameter(Node *node, void *context)
-{
-	return node != nullptr && (IsA(node, Param) || pg::walk_expression(node, has_parameter, context));
-}
-
-/* Whether the rows that pass were estimated for the values asked for, not for average
- * ones, as in a generic plan. */
-bool knows_values(const RelOptInfo *rel)
-{
-	ListCell *cell;
-	foreach (cell, rel->baserestrictinfo)
-		if (has_parameter(reinterpret_cast<Node *>(static_cast<RestrictInfo *>(lfirst(cell))->clause), nullptr))
-			return false;
-	return true;
-}
-
 /* Whether a bitmap could be of use. Making one of much of a large table takes as long
  * as reading the table, and longer than what a walk saves by asking it; and planning
  * and starting what makes it is a tenth of a query that needs none. */
 bool is_bitmap_of_use(const RelOptInfo *rel)
 {
 	constexpr double kMuch = 0.4, kManyRows = 50000;
-	return rel->rows < kManyRows || rel->rows < rel->tuples * kMuch || !knows_values(rel);
+	return rel->rows < kManyRows || rel->rows < rel->tuples * kMuch || !knows_values(rel->baserestrictinfo);
 }
 
 BitmapHeapPath *new_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable, Relids outer = nullptr)

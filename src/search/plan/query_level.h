@@ -33,4 +33,10 @@ bool hides_rows(const PlannerInfo *root);
 /* As contain_volatile_functions(), which does not look into subqueries that are planned already. */
 bool is_volatile(const PlannerInfo *root, Expr *expression);
 
+/* PARAM_EXTERN is a parameter of a generic plan. PARAM_EXEC is a value of an outer row or of a subquery. */
+bool has_parameter(Node *expression, ParamKind kind);
+
+/* Whether these RestrictInfos were estimated for the values asked for, and not for average ones. */
+bool knows_values(const List *conditions);
+
 } /* namespace vecext::search */

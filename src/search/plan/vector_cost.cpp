@@ -14,6 +14,7 @@ extern "C" {
 }
 
 #include "search/plan/list_conditions.h"
+#include "search/plan/query_level.h"
 
 namespace vecext::search {
 
@@ -25,6 +26,8 @@ constexpr double kDiscount = 0.98;
 /* What the exact strategy costs beyond reading the rows: preparing the search, and
  * for each row a distance and its place in the heap. */
 constexpr double kStartOperators = 50, kRowOperators = 2;
+/* So many rows are sorted in the time that any search takes. */
+constexpr double kFewRows = 100;
 
 /* One that the planner has kept. */
 const Path *known_plain_scan(const RelOptInfo *rel, const DistanceForm &form)
@@ -100,7 +103,6 @@ double share_wanted(PlannerInfo *root, const SearchGoal &goal, double rows)
  * a long one it spares most distances. So it undercuts the other plans, unless another condition keeps few rows. */
 bool depends_on_lists(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &filter)
 {
-	constexpr double kFewRows = 100;
 	/* At the cost of one whole scan, it would also undercut the sort of a narrow join. */
 	const bool is_comparable = filter.bitmap != nullptr || bms_membership(root->all_baserels) == BMS_SINGLETON;
 	const bool has_own_lists = list_length(filter.lists) > list_length(filter.implied);
@@ -110,6 +112,14 @@ bool depends_on_lists(PlannerInfo *root, const SearchGoal &goal, const FilterPat
 	List *const others = without_lists(filter.lists, rel->baserestrictinfo);
 	return rel->tuples * clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr) >
 		   kFewRows;
+}
+
+/* The same holds for a window whose ends are parameters. PostgreSQL takes it for half a percent of the rows. */
+bool depends_on_parameters(const SearchGoal &goal, const FilterPaths &filter)
+{
+	const RelOptInfo *rel = goal.form.index->rel;
+	return goal.ordered && filter.bitmap != nullptr && bitmap_rows(rel, filter.bitmap) > kFewRows &&
+		   !knows_values(list_delete_ptr(list_copy(rel->baserestrictinfo), goal.condition));
 }
 
 Cost cheapest_scan(PlannerInfo *root, const Path *path)
@@ -166,7 +176,7 @@ void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const Fi
 		cap_cost(path, share, exact_cost(filter.bitmap->path.total_cost, path->rows));
 	else if (outlasts_pending_rows(root, goal))
 		cap_cost(path, share, exact_cost(sequential_cost(root, path), path->rows));
-	if (depends_on_lists(root, goal, filter))
+	if (depends_on_lists(root, goal, filter) || depends_on_parameters(goal, filter))
 		cap_cost(path, share, cheapest_scan(root, path) * kDiscount);
 }
 

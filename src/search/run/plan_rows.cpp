@@ -127,9 +127,7 @@ bool read_btree_rows(const PlanBitmap &plan, double budget, pg::FilterRows &resu
 	scan->heapRelation = plan.table;
 	auto keys = pg::new_vector<pg::Row>();
 	keys.reserve(1024);
-	/* A generic plan expects 0.5 % of the rows in any range. A row's cost includes its use afterwards. */
-	constexpr double kFarMore = 8, kNanosecondsPerRow = 160;
-	const double too_many = std::max(kFarMore * plan.expected_rows, budget / kNanosecondsPerRow);
+	const double too_many = too_many_rows(plan, budget);
 	const bool listed = list_rows(scan, keys, std::min<double>(too_many, most_listed_rows()));
 	const bool gives_up = !listed && keys.size() >= too_many;
 	double rows = keys.size();
@@ -159,6 +157,13 @@ TIDBitmap *run_bitmap_plan(PlanState *source)
 }
 
 } /* namespace */
+
+/* A generic plan expects 0.5 % of the rows in any range. A row's cost includes its use afterwards. */
+double too_many_rows(const PlanBitmap &plan, double budget)
+{
+	constexpr double kFarMore = 8, kNanosecondsPerRow = 160;
+	return std::max(kFarMore * plan.expected_rows, budget / kNanosecondsPerRow);
+}
 
 bool read_plan_rows(const PlanBitmap &plan, double budget, pg::FilterRows &result)
 {

@@ -14,4 +14,7 @@ namespace vecext::search {
  * False if a B-tree has far more rows than expected, and too many for `budget` nanoseconds. It can then run again. */
 bool read_plan_rows(const PlanBitmap &plan, double budget, pg::FilterRows &result);
 
+/* The number of rows at which that gives up. */
+double too_many_rows(const PlanBitmap &plan, double budget);
+
 } /* namespace vecext::search */

@@ -93,7 +93,10 @@ Strategy PostingsMethod::choose_after(Strategy last)
 {
 	Strategy strategy = preferred_after(last);
 	if (needs_bitmap(strategy) && search_.bitmap.members == nullptr) {
-		fill_bitmap(search_.bitmap);
+		if (last < Strategy::kLazy && !fill_bitmap_unless_large(search_) && preferred_after(last) == Strategy::kLazy)
+			return Strategy::kLazy;
+		if (search_.bitmap.members == nullptr)
+			fill_bitmap(search_.bitmap);
 		search_.bitmap.last_count = outlook().members;
 		strategy = preferred_after(last);
 	}

@@ -224,4 +224,12 @@ inline bool are_far_fewer(double matches, double expected)
 	return expected >= kLeastExpected && matches < expected * kUnlucky;
 }
 
+/* The nanoseconds to spend on a bitmap of unknown size. Its cost rises with the matches and a walk's falls, so the
+ * two meet at a multiple of the root of the rows. */
+inline double bitmap_budget(double rows)
+{
+	constexpr double kPerRootOfRows = 1200;
+	return kPerRootOfRows * std::sqrt(rows);
+}
+
 } /* namespace vecext::search */

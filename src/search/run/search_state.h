@@ -69,6 +69,7 @@ struct PlanBitmap {
 	pg::FilterRows *members; /* null until a choice asks for them */
 	pg::Listed listed;       /* whether payload indexes gave them without `source` */
 	double last_count;       /* for EXPLAIN; negative: none was made */
+	double given_up_count;   /* a guess for the last one, if that was too large to be finished; else 0 */
 };
 
 /* What one (re)scan asks for. */

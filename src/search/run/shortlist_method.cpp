@@ -60,9 +60,12 @@ Strategy ShortlistMethod::choose_strategy()
 			return Strategy::kTable;
 		return search_.plan.filter != nullptr ? Strategy::kLazy : Strategy::kGraph;
 	}
-	if (!measures_all && forced != Strategy::kSteered && (forced == Strategy::kLazy || !bitmap_pays()))
+	if (measures_all || forced == Strategy::kSteered)
+		return choose_with_bitmap(measures_all);
+	if (forced == Strategy::kLazy || !bitmap_pays())
 		return Strategy::kLazy;
-	return choose_with_bitmap(measures_all);
+	const bool is_large = search_.bitmap.members == nullptr && !fill_bitmap_unless_large(search_);
+	return is_large && !bitmap_pays() ? Strategy::kLazy : choose_with_bitmap(false);
 }
 
 Strategy ShortlistMethod::choose_with_bitmap(bool measures_all)

@@ -152,12 +152,10 @@ Strategy estimated_strategy(const Situation &situation, Choice &choice, Probes &
 	return first_strategy(situation.costs, outlook_of(situation, choice));
 }
 
-/* False if the bitmap turns out so large that a walk needs none. Its cost rises with the matches and a walk's
- * falls, so the two meet at a multiple of the root of the rows. */
+/* False if the bitmap turns out so large that a walk needs none. */
 bool make_members_unless_many(const Situation &situation, Choice &choice, Probes &probes)
 {
-	constexpr double kPerRootOfRows = 1200;
-	const double budget = kPerRootOfRows * std::sqrt(choice.estimates.rows);
+	const double budget = bitmap_budget(choice.estimates.rows);
 	choice.members = probes.try_bitmap(budget);
 	if (!choice.has_members()) {
 		look_for_more_matches(situation, choice, probes, budget / 2);

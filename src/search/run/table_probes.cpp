@@ -1,6 +1,7 @@
 /*
  * table_probes.cpp: see table_probes.h.
  */
+#include <algorithm>
 #include <cmath>
 
 #include "search/run/table_probes.h"
@@ -17,6 +18,7 @@ template <class Fill> void collect_members(PlanBitmap &bitmap, Fill fill)
 	MemoryContext caller = MemoryContextSwitchTo(bitmap.context);
 	if (pg::FilterRows rows; fill(rows)) {
 		rows.finish();
+		bitmap.given_up_count = 0;
 		bitmap.members = new (palloc(sizeof(rows))) pg::FilterRows(rows);
 	}
 	MemoryContextSwitchTo(caller);
@@ -35,6 +37,21 @@ void list_members(PlanBitmap &bitmap, double budget)
 void fill_bitmap(PlanBitmap &bitmap, double budget)
 {
 	collect_members(bitmap, [&](pg::FilterRows &rows) { return read_plan_rows(bitmap, budget, rows); });
+}
+
+bool fill_bitmap_unless_large(FilteredSearch &search)
+{
+	PlanBitmap &bitmap = search.bitmap;
+	FilterEstimates &estimates = search.query.estimates;
+	const double budget = bitmap_budget(estimates.rows);
+	fill_bitmap(bitmap, budget);
+	if (bitmap.members != nullptr)
+		return true;
+	bitmap.given_up_count = std::min(2 * too_many_rows(bitmap, budget), estimates.rows);
+	const double factor = std::max(bitmap.given_up_count / std::max(estimates.members, 1.0), 1.0);
+	estimates.members *= factor;
+	estimates.matches = std::min(estimates.matches * factor, estimates.rows);
+	return false;
 }
 
 double TableProbes::make_bitmap()

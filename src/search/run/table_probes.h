@@ -14,6 +14,10 @@ namespace vecext::search {
  * nanoseconds, it may leave them null. */
 void fill_bitmap(PlanBitmap &bitmap, double budget = HUGE_VAL);
 
+/* The same for a method that draws no sample. If the bitmap has far more rows than expected, this stops, raises the
+ * query's estimates and returns false. */
+bool fill_bitmap_unless_large(FilteredSearch &search);
+
 class TableProbes final : public Probes {
 public:
 	TableProbes(FilteredSearch &search, GraphState &graph)

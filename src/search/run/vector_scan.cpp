@@ -305,12 +305,13 @@ void learn_from_last_bitmap(VectorScanState *state)
 	constexpr double kFarMore = 8;
 	const PlanBitmap &bitmap = state->search.bitmap;
 	ScanQuery &query = state->search.query;
-	const double factor = bitmap.last_count / std::max(query.estimates.members, 1.0);
+	const double count = std::max(bitmap.last_count, bitmap.given_up_count);
+	const double factor = count / std::max(query.estimates.members, 1.0);
 	if (bitmap.members != nullptr || factor < kFarMore || !(query.spec.ranged || state->plan.inverted))
 		return;
 	FilterEstimates &estimates = query.estimates;
 	const double share_in_range = state->plan.inverted ? 1 : estimates.reach / estimates.nodes;
-	estimates.members = std::min(bitmap.last_count, estimates.rows);
+	estimates.members = std::min(count, estimates.rows);
 	estimates.matches = std::min(estimates.matches * factor, estimates.members * share_in_range);
 }
 

@@ -1,0 +1,76 @@
+/*
+ * policy_filter.cpp: see policy_filter.h.
+ */
+#include <type_traits>
+
+#include "search/plan/policy_filter.h"
+
+extern "C" {
+#include "access/table.h"
+#include "access/tableam.h"
+#include "executor/executor.h"
+#include "nodes/nodeFuncs.h"
+#include "optimizer/clauses.h"
+#include "optimizer/optimizer.h"
+#include "parser/parsetree.h"
+#include "utils/snapmgr.h"
+}
+
+#include "search/plan/query_level.h"
+
+namespace vecext::search {
+
+static_assert(std::is_trivially_destructible_v<PolicyFilter>, "errors jump over it");
+
+namespace {
+
+/* A new list of conditions, in the order that they must be tested in. */
+Node *policy_conditions(const PlannerInfo *root, const RelOptInfo *rel)
+{
+	List *conditions = NIL;
+	ListCell *cell = nullptr;
+	foreach (cell, planner_rt_fetch(rel->relid, root)->securityQuals)
+		conditions = list_concat(conditions, static_cast<List *>(copyObjectImpl(lfirst(cell))));
+	fix_opfuncids(reinterpret_cast<Node *>(conditions));
+	return reinterpret_cast<Node *>(conditions);
+}
+
+} /* namespace */
+
+bool PolicyFilter::can_test(const PlannerInfo *root, const RelOptInfo *rel)
+{
+	const RangeTblEntry *table = planner_rt_fetch(rel->relid, root);
+	if (rel->reloptkind != RELOPT_BASEREL || OidIsValid(rel->userid) || table->securityQuals == NIL ||
+		!ActiveSnapshotSet())
+		return false;
+	Node *conditions = policy_conditions(root, rel);
+	return !contain_subplans(conditions) && !has_parameter(conditions, PARAM_EXEC) &&
+		   !contain_volatile_functions(conditions);
+}
+
+PolicyFilter::PolicyFilter(const PlannerInfo *root, const RelOptInfo *rel)
+	: table_(table_open(planner_rt_fetch(rel->relid, root)->relid, NoLock)), fetch_(table_index_fetch_begin(table_)),
+	  context_(CreateStandaloneExprContext()),
+	  policies_(ExecInitQual(reinterpret_cast<List *>(policy_conditions(root, rel)), nullptr))
+{
+	context_->ecxt_scantuple = table_slot_create(table_, nullptr);
+}
+
+bool PolicyFilter::passes(const ItemPointerData &tid)
+{
+	ItemPointerData version = tid;
+	bool has_more = false;
+	return table_index_fetch_tuple(fetch_, &version, GetActiveSnapshot(), context_->ecxt_scantuple, &has_more,
+								   nullptr) &&
+		   ExecQualAndReset(policies_, context_);
+}
+
+void PolicyFilter::close()
+{
+	ExecDropSingleTupleTableSlot(context_->ecxt_scantuple);
+	FreeExprContext(context_, true);
+	table_index_fetch_end(fetch_);
+	table_close(table_, NoLock);
+}
+
+} /* namespace vecext::search */
