@@ -44,11 +44,9 @@ JOIN pg_description USING (classoid, objoid)
 JOIN pg_namespace ON pg_namespace.oid = namespace
 WHERE objsubid = 0;
 
--- Hashed texts are far from each other in all directions, which is hard on a
--- graph: with the default lists of 64 and 40 some searches end in the wrong region
--- (recall@10 about 0.85, also in other hnsw libraries); with these about 0.99.
-CREATE INDEX ON catalog_docs USING hnsw (embedding vector_cosine_ops) WITH (ef_construction = 200);
-ALTER DATABASE demo SET hnsw.ef_search = 200;
+-- Hashed texts are far from each other in all directions, which is hard on a graph.
+CREATE INDEX ON catalog_docs USING hnsw (embedding vector_cosine_ops) WITH (ef_construction = 200, target_recall = 0.99);
+DO $$ BEGIN PERFORM hnsw_measure('catalog_docs_embedding_idx'); END $$;
 ANALYZE catalog_docs;
 \endif
 

@@ -41,7 +41,7 @@ Both servers keep running. To go on:
     psql -h $PGHOST -U postgres demo
 
     SELECT name, arguments, description FROM catalog_docs
-    ORDER BY embedding <=> hash_embed('round a number down', 384) LIMIT 5;
+    ORDER BY embedding <=> hash_embed('round to the nearest integer', 384) LIMIT 5;
 
     curl $url/collections/catalog
     curl $url/collections/catalog/points/query -d '{"query": 1051, "limit": 3, "with_payload": true}'

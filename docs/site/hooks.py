@@ -48,6 +48,7 @@ def on_page_markdown(markdown: str, page: Page, files: Files, **_: object) -> st
     if page.file.src_uri.startswith(("reference/", "internals/")):
         page.meta["search"] = {"boost": 0.5}  # guides come first
     linked = re.sub(f"{CODE}|{LINK}", relink, markdown, flags=re.MULTILINE | re.DOTALL)
+    linked = linked.replace(r"`\|\|`", "`||`")  # only GitHub needs these escapes in a table
     # Tests select a block by a word after its language, which MkDocs cannot parse.
     return re.sub(r"^(```\w+) \w+$", r"\1", linked, flags=re.MULTILINE).replace("```pgsql", "```sql")
 

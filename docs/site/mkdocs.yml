@@ -7,7 +7,10 @@ hooks: [hooks.py]
 
 # The site also works from a folder, without a server or a network.
 use_directory_urls: false
-plugins: [search, offline]
+plugins:
+  - search:
+      separator: '[\s\-,:=()\[\]"/]+|\.(?!\d)'  # finds copy_memory in hnsw.copy_memory
+  - offline
 extra:
   polyfills: [site/iframe-worker.js] # or the plugin "offline" loads one from a CDN
 extra_css: [site/style.css]
