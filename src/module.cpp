@@ -20,6 +20,7 @@ extern "C" {
 
 #include "foreign/exchanged_tables.h"
 #include "foreign/local_reads.h"
+#include "foreign/modify.h"
 #include "foreign/options.h"
 #include "foreign/own_tables.h"
 #include "foreign/paths.h"
@@ -67,6 +68,7 @@ struct {
 	set_rel_pathlist_hook_type rel_pathlist;
 	create_upper_paths_hook_type upper_paths;
 	ExecutorStart_hook_type executor_start;
+	ExecutorFinish_hook_type executor_finish;
 	object_access_hook_type object_access;
 	shmem_request_hook_type shmem_request;
 	shmem_startup_hook_type shmem_startup;
@@ -140,9 +142,16 @@ void on_executor_start(QueryDesc *query, int flags)
 	if (!(flags & EXEC_FLAG_EXPLAIN_ONLY))
 		foreign::refuse_tables_behind_pending_rows(query);
 	(earlier_hooks.executor_start ? earlier_hooks.executor_start : standard_ExecutorStart)(query, flags);
+	foreign::check_view_inserts(query);
 	pg::mark_statement_memory(query);
 	pg::allow_hot_updates(query);
 	search::make_merges_lazy(query);
+}
+
+void on_executor_finish(QueryDesc *query)
+{
+	foreign::check_view_inserts(query);
+	(earlier_hooks.executor_finish ? earlier_hooks.executor_finish : standard_ExecutorFinish)(query);
 }
 
 void on_object_access(ObjectAccessType access, Oid catalog, Oid id, int column, void *argument)
@@ -186,6 +195,7 @@ void set_hooks()
 	earlier_hooks.rel_pathlist = std::exchange(set_rel_pathlist_hook, on_rel_pathlist);
 	earlier_hooks.upper_paths = std::exchange(create_upper_paths_hook, on_upper_paths);
 	earlier_hooks.executor_start = std::exchange(ExecutorStart_hook, on_executor_start);
+	earlier_hooks.executor_finish = std::exchange(ExecutorFinish_hook, on_executor_finish);
 	earlier_hooks.object_access = std::exchange(object_access_hook, on_object_access);
 	if (process_shared_preload_libraries_in_progress) {
 		earlier_hooks.shmem_request = std::exchange(shmem_request_hook, on_shmem_request);

@@ -316,6 +316,25 @@ void check_view_insert(const Query *query)
 		refuse_on_conflict();
 }
 
+void check_view_inserts(const QueryDesc *query)
+{
+	const auto check = [](const void *node) {
+		if (!IsA(node, ModifyTableState))
+			return;
+		const auto *insert = static_cast<const ModifyTableState *>(node);
+		if (castNode(ModifyTable, insert->ps.plan)->onConflictAction == ONCONFLICT_NONE)
+			return;
+		Relation target = insert->resultRelInfo->ri_RelationDesc;
+		if (target->rd_rel->relkind == RELKIND_VIEW &&
+			OidIsValid(get_trigger_oid(RelationGetRelid(target), "vecext_write", true)))
+			refuse_on_conflict();
+	};
+	check(query->planstate);
+	ListCell *cell = nullptr;
+	foreach (cell, query->estate->es_auxmodifytables)
+		check(lfirst(cell));
+}
+
 VECEXT_FUNCTION(vecext_fdw_insert_remote)
 {
 	const auto *call = reinterpret_cast<const TriggerData *>(fcinfo->context);

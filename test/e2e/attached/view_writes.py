@@ -47,6 +47,9 @@ def test_sql_writes_a_collection_in_its_transaction(node, sql):
         ("22023", """payload = '{"n": 1e400}'"""),
     ]:
         sql.refuses(sqlstate, f"UPDATE qdrant.split SET {change}")
+    insert = "INSERT INTO qdrant.split (id) VALUES (1) ON CONFLICT DO NOTHING"
+    for statement in (insert, f"WITH added AS ({insert}) SELECT 1"):
+        sql.refuses("0A000", statement)
     node.post("/locks", {"write": True, "error_message": "closed for today"})
     sql.refuses("25006", "INSERT INTO qdrant.split (id) VALUES (1)", "closed for today")
     node.post("/locks", {"write": False})
