@@ -4,7 +4,13 @@ SELECT no_plan();
 DO 'BEGIN PERFORM setseed(0.5); END';
 SET jit = off;
 SET max_parallel_maintenance_workers = 0;
+SELECT to_regcollation('"und-x-icu"') IS NOT NULL AS has_icu \gset
+\if :has_icu
 CREATE COLLATION any_case (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+\else
+SELECT skip('this PostgreSQL has no ICU, so titles have the collation C');
+CREATE COLLATION any_case FROM "C";
+\endif
 CREATE FUNCTION q() RETURNS vector IMMUTABLE PARALLEL SAFE RETURN '[0.5, 0.5, 0.5]'::vector;
 CREATE FUNCTION me() RETURNS int STABLE PARALLEL SAFE RETURN current_setting('app.reader')::int;
 CREATE TABLE note AS SELECT i AS id, nullif(i / 2, 0) AS doc, i % 1500 AS owner, ('d' || i / 2)::varchar AS label,

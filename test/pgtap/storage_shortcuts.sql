@@ -75,9 +75,16 @@ SET vecext.filter_strategy = exact;
 SELECT both_ways('SELECT id FROM item WHERE payload_match(payload, few()) ORDER BY v <-> point_at(0, 96) LIMIT 10',
 	'tuples_returned', 'item_n', 'fast = 0 AND plain > 0');
 
+SELECT to_regcollation('"und-x-icu"') IS NOT NULL AS has_icu \gset
+\if :has_icu
+CREATE COLLATION english FROM "en-x-icu";
+\else
+SELECT skip('this PostgreSQL has no ICU, so titles have the collation C');
+CREATE COLLATION english FROM "C";
+\endif
 -- B-trees with several levels, deleted pages and NULLs. The versions of one row fill several leaves.
 CREATE TABLE keyed (id int UNIQUE WITH (fillfactor = 10), point point_id UNIQUE WITH (deduplicate_items = off),
-	title text COLLATE "en-x-icu" UNIQUE, tag name UNIQUE, seen int UNIQUE, v vector(2));
+	title text COLLATE english UNIQUE, tag name UNIQUE, seen int UNIQUE, v vector(2));
 CREATE INDEX ON keyed USING hnsw (v vector_l2_ops);
 CREATE FUNCTION title(i int) RETURNS text RETURN repeat(chr(65 + i % 2 * 32 + i % 25) || md5(i::text), 1 + i % 30);
 CREATE FUNCTION among(key text, of_number text, step int) RETURNS text RETURN format(

@@ -30,8 +30,10 @@ private:
 		const ScanQuery &query = search_.query;
 		if (query.is_null)
 			return 0;
-		return search_.plan.examples ? types::vecquery_from(query.value)->dim
-									 : types::dense_from<float>(query.value)->dim;
+		/* The query is detoasted already, and a halfvec has the same header. */
+		return search_.plan.examples
+				   ? types::vecquery_from(query.value)->dim
+				   : reinterpret_cast<const types::DenseVector<float> *>(DatumGetPointer(query.value))->dim;
 	}
 	/* A table beyond shared buffers costs at least a system call for each page. */
 	double table_factor() const { return search_.table->is_large ? 4 : 1; }

@@ -5,6 +5,7 @@ import math
 import os
 import random
 
+import pytest
 import tap
 from tables import EUCLID, Api, attach, equal
 from tap import same
@@ -86,6 +87,8 @@ def filters(draw):
 
 def test_filters_orders_and_facets_give_the_points_of_a_collection(node, sql):
     draw = random.Random(os.environ.get("SEED", "1"))
+    if not sql.has_icu():
+        pytest.skip("this PostgreSQL has no ICU")
     sql(TABLE)
     with sql.connection.cursor().copy("COPY mixed FROM STDIN") as copy:
         for i in [None, *range(-3, 80)]:

@@ -191,6 +191,8 @@ def test_dates_follow_the_session_and_other_collations_stay_here(sql, a):
     sql("SET timezone_abbreviations = 'India'")
     same(sql("SELECT id FROM shop WHERE (payload ->> 'at')::timestamptz = '2030-02-03 14:30Z'"), [(3,)])
     sql("RESET ALL")
+    if not sql.has_icu():
+        pytest.skip("this PostgreSQL has no ICU")
     for collation, found, is_sent in (("default", 1, True), ("C", 0, True), ("und-x-icu", 1, False)):
         like = f"""SELECT id FROM shop WHERE payload ->> 'city' ILIKE 'äB' COLLATE "{collation}\""""
         same((len(sql(like)), "Remote Filter" in sql.plan(like)), (found, is_sent), collation)

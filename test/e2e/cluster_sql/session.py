@@ -67,6 +67,9 @@ class Session:
             return
         raise AssertionError(f"{statement}: no error, but {rows}")
 
+    def has_icu(self):
+        return bool(self("SELECT 1 FROM pg_collation WHERE collname = 'und-x-icu'"))
+
     def create(self, name, **config):
         self("CALL qdrant_admin.create_collection(%s, %s)", name, json.dumps({"vectors": DOT} | config))
 
