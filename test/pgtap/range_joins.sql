@@ -4,7 +4,7 @@ SELECT no_plan();
 DO 'BEGIN PERFORM setseed(0.4); END';
 SET max_parallel_workers_per_gather = 0;
 SET jit = off;
-CREATE TABLE spot AS SELECT i AS id, i % 499 AS tenant,
+CREATE TABLE spot AS SELECT i AS id, i % 499 AS tenant, i % 150 AS topic,
 	ARRAY(SELECT sin((i % 150 + 1)::float8 * j * j) + 0.2 * random() FROM generate_series(1, 96) j)::vector(96) AS v
 	FROM generate_series(1, 24000) i;
 ALTER TABLE spot ADD PRIMARY KEY (id);
@@ -14,7 +14,7 @@ ANALYZE spot, pick;
 CREATE ROLE spot_reader;
 GRANT SELECT ON spot TO spot_reader;
 ALTER TABLE spot ENABLE ROW LEVEL SECURITY;
-CREATE POLICY seen ON spot USING (tenant % 3 <> 0);
+CREATE POLICY seen ON spot USING (tenant > 150);
 
 CREATE FUNCTION result(statement text, OUT rows text) LANGUAGE plpgsql
 AS $$ BEGIN EXECUTE format('SELECT array_agg(r ORDER BY r) FROM (%s) r', statement) INTO STRICT rows; END $$;
@@ -69,12 +69,17 @@ BEGIN
 	RETURN NEXT is(work(format(latest, query, 20), 'Searches'), NULL, method || ' sees a loose bound under a policy');
 	RETURN NEXT isnt(work(format(latest, query, 0.1), 'Searches'), NULL, method || ' sees a tight one');
 	RESET ROLE;
-	EXECUTE format('ALTER POLICY seen ON spot USING ((v <-> %L >= %s) IS TRUE)', query, half + 0.2);
+	EXECUTE format('ALTER POLICY seen ON spot USING (topic = ANY (%L))',
+		ARRAY(SELECT topic FROM spot GROUP BY topic HAVING min(v <-> query) > half));
 	SET ROLE spot_reader;
 	RETURN NEXT is(work(format(latest, query, half), 'Plan Rows'), coalesce(work(format(latest, query, 0.1), 'Plan Rows'), -1),
 		method || ' counts no hidden row in its estimate');
 	RESET ROLE;
-	ALTER POLICY seen ON spot USING (tenant % 3 <> 0);
+	ALTER POLICY seen ON spot USING (1 / (id <= 3000)::int <> 0);
+	SET ROLE spot_reader;
+	RETURN NEXT lives_ok(format('EXPLAIN ' || latest, query, 20), method || ' samples no policy that can fail');
+	RESET ROLE;
+	ALTER POLICY seen ON spot USING (tenant > 150);
 	DROP INDEX near;
 END $$;
 SELECT test_method(method) FROM unnest('{hnsw,inverted}'::text[]) method;

@@ -45,13 +45,15 @@ bool PolicyFilter::can_test(const PlannerInfo *root, const RelOptInfo *rel)
 		return false;
 	Node *conditions = policy_conditions(root, rel);
 	return !contain_subplans(conditions) && !has_parameter(conditions, PARAM_EXEC) &&
-		   !contain_volatile_functions(conditions);
+		   !contain_volatile_functions(conditions) && !contain_leaked_vars(conditions);
 }
 
-PolicyFilter::PolicyFilter(const PlannerInfo *root, const RelOptInfo *rel)
+/* Stable functions are called once, and not for each row. */
+PolicyFilter::PolicyFilter(PlannerInfo *root, const RelOptInfo *rel)
 	: table_(table_open(planner_rt_fetch(rel->relid, root)->relid, NoLock)), fetch_(table_index_fetch_begin(table_)),
 	  context_(CreateStandaloneExprContext()),
-	  policies_(ExecInitQual(reinterpret_cast<List *>(policy_conditions(root, rel)), nullptr))
+	  policies_(ExecInitQual(reinterpret_cast<List *>(estimate_expression_value(root, policy_conditions(root, rel))),
+							 nullptr))
 {
 	context_->ecxt_scantuple = table_slot_create(table_, nullptr);
 }

@@ -10,11 +10,12 @@ namespace vecext::search {
 
 class PolicyFilter final : public candidates::RowFilter {
 public:
-	/* False if the policies are those of another user, or have a subquery or a volatile function. */
+	/* False if the policies are those of another user, or have a subquery or a volatile function. A function of a
+	 * column must be leakproof, because its error could show a row that the statement never asked for. */
 	static bool can_test(const PlannerInfo *root, const RelOptInfo *rel);
 
 	/* Requires can_test(). */
-	PolicyFilter(const PlannerInfo *root, const RelOptInfo *rel);
+	PolicyFilter(PlannerInfo *root, const RelOptInfo *rel);
 	bool passes(const ItemPointerData &tid) override;
 	void close();
 

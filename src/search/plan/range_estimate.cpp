@@ -62,7 +62,9 @@ double estimate_share(PlannerInfo *root, const DistanceRange &range)
 	const bool has_policies = rel->reloptkind == RELOPT_BASEREL ? table->securityQuals != NIL : hides_rows(root);
 	if (!has_policies && may_read_all(root, rel->relid))
 		return sample_share(root, range, nullptr);
-	if (!PolicyFilter::can_test(root, rel) || pg_class_aclcheck(table->relid, GetUserId(), ACL_SELECT) != ACLCHECK_OK)
+	constexpr double kRowsWorthSample = 200; /* it may read so many */
+	if (rel->rows < kRowsWorthSample || !PolicyFilter::can_test(root, rel) ||
+		pg_class_aclcheck(table->relid, GetUserId(), ACL_SELECT) != ACLCHECK_OK)
 		return hnsw::kUnknownShare;
 	PolicyFilter visible(root, rel);
 	const double share = sample_share(root, range, &visible);

@@ -118,7 +118,7 @@ bool depends_on_lists(PlannerInfo *root, const SearchGoal &goal, const FilterPat
 bool depends_on_parameters(const SearchGoal &goal, const FilterPaths &filter)
 {
 	const RelOptInfo *rel = goal.form.index->rel;
-	return goal.ordered && filter.bitmap != nullptr && bitmap_rows(rel, filter.bitmap) > kFewRows &&
+	return goal.ordered && filter.bitmap != nullptr && rel->rows > kFewRows &&
 		   !knows_values(list_delete_ptr(list_copy(rel->baserestrictinfo), goal.condition));
 }
 
