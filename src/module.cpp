@@ -62,6 +62,8 @@ namespace {
 struct {
 	post_parse_analyze_hook_type analyzed;
 	ProcessUtility_hook_type utility;
+	needs_fmgr_hook_type needs_calls;
+	fmgr_hook_type call;
 	planner_hook_type planner;
 	get_relation_info_hook_type relation_info;
 	get_relation_stats_hook_type relation_stats;
@@ -87,6 +89,22 @@ void on_utility(PlannedStmt *statement, const char *text, bool is_read_only, Pro
 	const ProcessUtility_hook_type run = earlier_hooks.utility ? earlier_hooks.utility : standard_ProcessUtility;
 	run(pg::refuse_overloads_in_index(statement, text), text, is_read_only, context, parameters, environment, receiver,
 		done);
+}
+
+bool on_needs_calls(Oid function)
+{
+	return (earlier_hooks.needs_calls && earlier_hooks.needs_calls(function)) || pg::must_note_calls(function);
+}
+
+/* If the earlier hook fails at the start, no end follows. If it fails at the end, that must be noted already. */
+void on_call(FmgrHookEventType event, FmgrInfo *function, Datum *state)
+{
+	if (event != FHET_START)
+		pg::note_call(event, function->fn_oid);
+	if (earlier_hooks.call)
+		earlier_hooks.call(event, function, state);
+	if (event == FHET_START)
+		pg::note_call(event, function->fn_oid);
 }
 
 PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamListInfo parameters)
@@ -189,6 +207,8 @@ void set_hooks()
 {
 	earlier_hooks.analyzed = std::exchange(post_parse_analyze_hook, on_analyzed);
 	earlier_hooks.utility = std::exchange(ProcessUtility_hook, on_utility);
+	earlier_hooks.needs_calls = std::exchange(needs_fmgr_hook, on_needs_calls);
+	earlier_hooks.call = std::exchange(fmgr_hook, on_call);
 	earlier_hooks.planner = std::exchange(planner_hook, on_planner);
 	earlier_hooks.relation_info = std::exchange(get_relation_info_hook, on_relation_info);
 	earlier_hooks.relation_stats = std::exchange(get_relation_stats_hook, on_relation_stats);

@@ -263,6 +263,14 @@ bool Collection::alter_beside_readers(const StoredCollection &before, StoredColl
 	return true;
 }
 
+void Collection::resume_renewal_of_views(const std::vector<model::ShardId> &retired)
+{
+	const std::lock_guard lock(changing_);
+	for (const model::ShardId shard : retired)
+		retired_[shard] = "";
+	renew_views_later();
+}
+
 /* New readers queue behind an attempt, so it is short. After other errors, the next start renews the views. */
 void Collection::renew_views_later()
 {

@@ -71,6 +71,9 @@ public:
 	/* On a peer: makes the tables follow newer metadata. Large indexes are built in the background. */
 	void adopt(const model::CollectionMetadata &wanted);
 
+	/* On a peer that has started beside a reader. `retired` are the shards whose old tables are still there. */
+	void resume_renewal_of_views(const std::vector<model::ShardId> &retired);
+
 	/* Drops its tables. From then on, and meanwhile, calls throw collection_not_found. If that
 	 * fails, a single node serves it again, but a peer does not. `successor_script` runs in the
 	 * same transaction. */

@@ -54,7 +54,7 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 		refuse_attachments_on_peer(*context_.catalog);
 	context_.catalog->take_ownership();
 	drop_abandoned_tables(*pool);
-	context_.catalog->set_up_sql(settings.sql, network != nullptr);
+	const Catalog::DueViews due_views = context_.catalog->set_up_sql(settings.sql, network != nullptr);
 	if (network)
 		context_.catalog->limit_lock_waits();
 	context_.network = std::move(network);
@@ -69,6 +69,8 @@ TableOfContent::TableOfContent(std::shared_ptr<postgres::Pool> pool, NodeSetting
 	context_.settings = std::move(settings);
 	write_gate_.set_lock(context_.catalog->load_write_lock());
 	open_collections();
+	for (const auto &[name, retired] : due_views)
+		opened(name)->resume_renewal_of_views(retired);
 	for (const auto &[alias, name] : aliases_)
 		wanted_aliases_[alias] = opened(name)->metadata();
 	if (!context_.network && context_.settings.api_pool)

@@ -138,8 +138,8 @@ void Connection::prepare_session(Deadline deadline)
 	Settings settings = {{"plan_cache_mode", "force_generic_plan"}, {"jit", "off"}, {"bytea_output", "hex"}};
 	if (extension_.reads_indexes)
 		settings["vecext.hot_payload_updates"] = "on";
-	if (!found.is_null(0, 2))
-		settings["search_path"] = "qdrant_storage, " + found.text(0, 2); /* pg_catalog comes first by default */
+	/* pg_catalog comes first by default. */
+	settings["search_path"] = found.is_null(0, 2) ? "pg_catalog" : "qdrant_storage, " + found.text(0, 2);
 	if (!found.is_null(0, 12))
 		settings[kRefuseOverloads] = "on";
 	if (!found.is_null(0, 2)) /* a pooler's other sessions must load the library too */

@@ -29,6 +29,18 @@ namespace vecext::pg {
 namespace {
 
 bool refuses_overloads = false;
+int running_triggers = 0;
+
+bool is_checking()
+{
+	return refuses_overloads && running_triggers == 0;
+}
+
+bool is_trigger_function(Oid function)
+{
+	const Oid result = get_func_rettype(function);
+	return result == TRIGGEROID || result == EVENT_TRIGGEROID;
+}
 
 struct OwnedName {
 	NameData name;
@@ -49,21 +61,22 @@ OwnedName owned_name(Oid catalog, HeapTuple tuple)
 	return {row->typname, row->typnamespace, row->typowner};
 }
 
-/* The role that installed the extension may no longer be a superuser. Only a superuser can create a base type. */
-bool has_extensions_owner(const OwnedName &object)
+/* InvalidOid if the extension is not in this schema. Only a superuser can create a base type. */
+Oid owner_of_extension_in(Oid schema)
 {
-	HeapTuple tuple = SearchSysCache2(TYPENAMENSP, CStringGetDatum("point_id"), ObjectIdGetDatum(object.schema));
+	HeapTuple tuple = SearchSysCache2(TYPENAMENSP, CStringGetDatum("point_id"), ObjectIdGetDatum(schema));
 	if (!HeapTupleIsValid(tuple))
-		return false;
+		return InvalidOid;
 	const auto *type = reinterpret_cast<Form_pg_type>(GETSTRUCT(tuple));
-	const bool is_owner = type->typtype == TYPTYPE_BASE && type->typowner == object.owner;
+	const Oid owner = type->typtype == TYPTYPE_BASE ? type->typowner : InvalidOid;
 	ReleaseSysCache(tuple);
-	return is_owner;
+	return owner;
 }
 
+/* The role that installed the extension may no longer be a superuser. */
 bool is_trusted(const OwnedName &object)
 {
-	return has_privs_of_role(object.owner, GetUserId()) || has_extensions_owner(object);
+	return has_privs_of_role(object.owner, GetUserId()) || object.owner == owner_of_extension_in(object.schema);
 }
 
 bool has_trusted_namesake(Oid catalog, const NameData &name)
@@ -86,7 +99,7 @@ void refuse_if_overload(Oid catalog, Oid id)
 		elog(ERROR, "cache lookup failed for object %u of catalog %u", id, catalog);
 	const OwnedName object = owned_name(catalog, tuple);
 	ReleaseSysCache(tuple);
-	if (is_trusted(object) ||
+	if (is_trusted(object) || !OidIsValid(owner_of_extension_in(object.schema)) ||
 		!has_trusted_namesake(catalog == TypeRelationId ? ProcedureRelationId : catalog, object.name))
 		return;
 	const ObjectAddress address = {catalog, id, 0};
@@ -145,9 +158,23 @@ void define_overload_check()
 				   &refuses_overloads, false, PGC_USERSET, 0, nullptr, nullptr, nullptr);
 }
 
+bool must_note_calls(Oid function)
+{
+	return refuses_overloads && is_trigger_function(function);
+}
+
+/* It must not read the catalog after an error. Within a trigger, all noted calls count, so starts and ends pair up. */
+void note_call(FmgrHookEventType event, Oid function)
+{
+	if (event == FHET_START)
+		running_triggers += running_triggers > 0 || must_note_calls(function) ? 1 : 0;
+	else if (running_triggers > 0)
+		running_triggers--;
+}
+
 void refuse_overloads(Query *query)
 {
-	if (refuses_overloads)
+	if (is_checking())
 		check_names(
 			reinterpret_cast<Node *>(query->utilityStmt != nullptr ? UtilityContainsQuery(query->utilityStmt) : query),
 			nullptr);
@@ -155,7 +182,7 @@ void refuse_overloads(Query *query)
 
 PlannedStmt *refuse_overloads_in_index(PlannedStmt *statement, const char *text)
 {
-	if (!refuses_overloads || !IsA(statement->utilityStmt, IndexStmt) || XactReadOnly)
+	if (!is_checking() || !IsA(statement->utilityStmt, IndexStmt) || XactReadOnly)
 		return statement;
 	auto *resolved = static_cast<PlannedStmt *>(copyObjectImpl(statement));
 	IndexStmt *index = castNode(IndexStmt, resolved->utilityStmt);

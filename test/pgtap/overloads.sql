@@ -34,6 +34,18 @@ SELECT is(cbrt(8.0), 2::float8, 'so does a call that the overload does not fit')
 CREATE INDEX CONCURRENTLY ON counted (lower(t)) WHERE n > 0;
 SELECT is(pg_get_indexdef('counted_lower_idx'::regclass), 'CREATE INDEX counted_lower_idx ON public.counted USING btree (lower(t)) WHERE (n > 0)',
 	'an index keeps its name and definition');
+CREATE SCHEMA audit AUTHORIZATION overloader;
+CREATE FUNCTION audit.log(text) RETURNS int RETURN 7;
+ALTER FUNCTION audit.log OWNER TO overloader;
+SELECT is(audit.log('a'), 7, 'a function in another schema is no overload');
+CREATE FUNCTION on_row() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NEW.n := cbrt(NEW.n) / NEW.n; RETURN NEW; END';
+CREATE TRIGGER on_row BEFORE INSERT ON counted FOR EACH ROW EXECUTE FUNCTION on_row();
+CREATE FUNCTION on_event() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM cbrt(1::smallint); END';
+CREATE EVENT TRIGGER on_event ON ddl_command_end EXECUTE FUNCTION on_event();
+SELECT lives_ok('CREATE TABLE more (); INSERT INTO counted VALUES (1)', 'triggers may call overloads');
+SELECT throws_ok('INSERT INTO counted VALUES (0)', '22012');
+SELECT throws_ok('SELECT cbrt(n) FROM counted', '42501', NULL, 'the check resumes after a failed trigger');
+DROP EVENT TRIGGER on_event;
 SET ROLE overloader;
 SELECT is(cbrt(1::smallint), 7, 'a role trusts itself');
 RESET ROLE;

@@ -31,8 +31,8 @@ using postgres::Result;
 
 namespace {
 
-/* One script is one transaction. It makes format 1, which upgrade_storage() takes on. */
-constexpr char kInstall[] = R"(
+/* Until the extension can refuse overloads, sessions search only pg_catalog. It goes into the usual schema. */
+constexpr char kCreateExtension[] = R"(
 SELECT pg_advisory_xact_lock(4242, 1);
 DO $$ BEGIN
 	-- Under its other name, vector, it may be there already; pgvector has no point_id.
@@ -40,13 +40,16 @@ DO $$ BEGIN
 			JOIN pg_depend d ON d.refclassid = 'pg_extension'::regclass AND d.refobjid = e.oid AND d.deptype = 'e'
 			JOIN pg_type t ON d.classid = 'pg_type'::regclass AND d.objid = t.oid
 			WHERE e.extname = 'vector' AND t.typname = 'point_id') THEN
+		SET LOCAL search_path TO DEFAULT;
 		CREATE EXTENSION IF NOT EXISTS vecext;
 	END IF;
-END $$;
+END $$)";
+
+/* One script is one transaction. It makes format 1, which upgrade_storage() takes on. */
+constexpr char kInstall[] = R"(
+SELECT pg_advisory_xact_lock(4242, 1);
 CREATE SCHEMA IF NOT EXISTS qdrant_storage;
 CREATE SCHEMA IF NOT EXISTS qdrant;
--- An event trigger may need the session's path.
-SELECT set_config('search_path', rtrim('qdrant_storage, pg_catalog, ' || current_setting('search_path'), ', '), true);
 SET LOCAL client_min_messages = warning;
 CREATE TABLE IF NOT EXISTS format (version integer NOT NULL);
 INSERT INTO format SELECT 1 WHERE NOT EXISTS (SELECT FROM format);
@@ -258,9 +261,9 @@ void Catalog::take_ownership()
 
 void Catalog::install()
 {
-	pool_->run(kNoDeadline,
-			   [](Connection &connection) { return connection.command(kInstall + replica_identities_script()); });
-	pool_->drop_idle();
+	read(kCreateExtension);
+	pool_->drop_idle(); /* new sessions have its schema and its types */
+	read(kInstall + replica_identities_script());
 	upgrade_storage(*pool_);
 	read("SELECT pg_advisory_xact_lock(4242, 1);" + attachments_script());
 }

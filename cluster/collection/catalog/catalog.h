@@ -57,8 +57,10 @@ public:
 	void take_ownership();
 
 	/* After take_ownership(). Sets up or removes the wrapper. Replaces the views that were written with another
-	 * setting or by an older version, also after a downgrade. */
-	void set_up_sql(const SqlAccess &access, bool is_peer);
+	 * setting or by an older version, also after a downgrade. A peer does not wait for their readers. It returns the
+	 * names of the collections that it has left out, with the shards of their retired tables. */
+	using DueViews = std::map<std::string, std::vector<model::ShardId>>;
+	DueViews set_up_sql(const SqlAccess &access, bool is_peer);
 
 	/* Before any change. A peer repeats a change, so it need not queue reads behind a long wait for a lock. */
 	void limit_lock_waits() { lock_limit_ = kPeerLockLimit; }
@@ -124,9 +126,9 @@ private:
 
 	/* catalog_wrapper.cpp */
 	void set_up_view_writes(bool is_peer);
-	void mend_views();
+	DueViews mend_views(bool is_peer);
 	bool has(const char *kind, const char *name);                       /* by to_regclass() and its like */
-	void try_to(const std::string &purpose, const std::string &script); /* logs a refusal */
+	bool try_to(const std::string &purpose, const std::string &script); /* logs a refusal, and returns false */
 
 	using Work = std::function<void(postgres::Connection &)>;
 	void change(const Work &work);

@@ -98,6 +98,10 @@ BEGIN
 	FROM pg_class WHERE relkind = 'v' AND oid <> former AND oid IN (SELECT r.ev_class FROM pg_rewrite r JOIN pg_depend d
 		ON (d.classid, d.objid, d.refclassid, d.refobjid) = ('pg_rewrite'::regclass, r.oid, 'pg_class'::regclass, former));
 	SELECT coalesce(string_agg(pg_get_triggerdef(oid), ';'), '') INTO triggers FROM pg_trigger WHERE tgrelid = former;
+	IF current_setting('vecext.refuse_untrusted_overloads', true) = 'on' THEN -- these views are not run here
+		dependents := 'SET LOCAL vecext.refuse_untrusted_overloads = off;' || dependents
+			|| ';SET LOCAL vecext.refuse_untrusted_overloads = on;';
+	END IF;
 	EXECUTE dependents; -- locks them first, as their readers do
 	EXECUTE format('ALTER VIEW %s RENAME TO %I', target, 'former/' || former);
 	EXECUTE creation;
@@ -409,6 +413,12 @@ std::string drop_retired_tables_script(const StoredCollection &collection)
 	return do_block(fmt::format("DECLARE retired record; BEGIN FOR retired IN {} LOOP"
 								" EXECUTE 'DROP TABLE ' || retired.oid::regclass::text; END LOOP; END",
 								retired_tables_query(std::to_string(collection.number))));
+}
+
+std::string retired_shards_query(uint64_t collection)
+{
+	return fmt::format("SELECT substring(relname::text FROM '[0-9]+$') FROM ({}) AS retired",
+					   retired_tables_query(std::to_string(collection)));
 }
 
 std::string replan_script(const StoredCollection &collection)

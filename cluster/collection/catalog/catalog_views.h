@@ -23,6 +23,7 @@ std::string renew_views_script(const StoredCollection &collection);
 
 /* A retired table has outlived its replica, because a reader held it. No view may use it any more. */
 std::string drop_retired_tables_script(const StoredCollection &collection);
+std::string retired_shards_query(uint64_t collection);
 
 /* Makes sessions choose again between the local tables and the wrapper. It waits for no reader. */
 std::string replan_script(const StoredCollection &collection);

@@ -89,12 +89,14 @@ void warn_unless_preloaded(const std::string &conninfo)
 
 } /* namespace */
 
-void Catalog::try_to(const std::string &purpose, const std::string &script)
+bool Catalog::try_to(const std::string &purpose, const std::string &script)
 {
 	try {
 		run(script);
+		return true;
 	} catch (const postgres::SqlError &error) {
 		spdlog::warn("cannot {}: {}", purpose, model::bare_text(error));
+		return false;
 	}
 }
 
@@ -103,7 +105,7 @@ bool Catalog::has(const char *kind, const char *name)
 	return !read(fmt::format("SELECT to_reg{}('{}')", kind, name)).is_null(0, 0);
 }
 
-void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
+Catalog::DueViews Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 {
 	const std::string socket = postgres::quote_literal(access.socket);
 	const std::string home = postgres::quote_literal(access.socket.empty() ? "" : read(kHome).text(0, 0));
@@ -123,7 +125,7 @@ void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 	if (is_peer && is_on != has("namespace", "qdrant_remote"))
 		try_to("switch the SQL views",
 			   is_on ? "CREATE SCHEMA qdrant_remote" : "ALTER SCHEMA qdrant_remote RENAME TO qdrant_remote_former");
-	mend_views();
+	DueViews due = mend_views(is_peer);
 	set_up_view_writes(is_peer);
 	pool_->run(model::kNoDeadline, postgres::warn_of_open_schema);
 	if (is_on && is_peer && access.socket.empty())
@@ -139,6 +141,7 @@ void Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 			   fmt::format("DROP VIEW {}; {}", kStateViewNames, is_peer ? "" : "DROP SCHEMA qdrant_cluster"));
 	if (!access.is_enabled && !access.socket.empty() && has("namespace", "qdrant_admin"))
 		try_to("remove vecext_fdw", "DROP SERVER IF EXISTS vecextd; DROP EXTENSION IF EXISTS vecext_fdw");
+	return due;
 }
 
 /* On a peer, a write that bypasses the leader would reach one replica only. So a failure here ends the start. */
@@ -159,7 +162,7 @@ void Catalog::set_up_view_writes(bool is_peer)
 }
 
 /* A transaction for each collection, since the locks of all may not fit the lock table. */
-void Catalog::mend_views()
+Catalog::DueViews Catalog::mend_views(bool is_peer)
 {
 	if (load_identity())
 		run(view_check_script());
@@ -167,12 +170,23 @@ void Catalog::mend_views()
 	std::set<uint64_t> outdated;
 	for (int row = 0; row < rows.rows(); row++)
 		outdated.insert(std::stoull(rows.text(row, 0)));
+	DueViews due;
 	if (outdated.empty())
-		return;
-	spdlog::info("replacing the SQL views of {} collections; this waits for their readers", outdated.size());
-	for (const StoredCollection &collection : load())
-		if (outdated.contains(collection.number))
-			try_to("replace the SQL views of collection " + collection.name, renew_views_script(collection));
+		return due;
+	spdlog::info("replacing the SQL views of {} collections{}", outdated.size(),
+				 is_peer ? "" : "; this waits for their readers");
+	for (const StoredCollection &collection : load()) {
+		if (!outdated.contains(collection.number) ||
+			try_to("replace the SQL views of collection " + collection.name,
+				   (is_peer ? kPeerLockLimit : "") + renew_views_script(collection)) ||
+			!is_peer)
+			continue;
+		std::vector<model::ShardId> &shards = due[collection.name];
+		const postgres::Result retired = read(retired_shards_query(collection.number));
+		for (int row = 0; row < retired.rows(); row++)
+			shards.push_back(std::stoul(retired.text(row, 0)));
+	}
+	return due;
 }
 
 } /* namespace vecext::collection */

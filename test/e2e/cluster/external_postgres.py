@@ -9,7 +9,7 @@ from pathlib import Path
 
 import tap
 from application import Application
-from peers import PATIENCE, REPO, Cluster, wait_for_agreement, wait_until
+from peers import PATIENCE, REPO, Cluster, open_transaction, wait_for_agreement, wait_until
 from replicated import Replicated
 from tap import same
 
@@ -36,8 +36,8 @@ class Server:
     def crash(self):
         return self.control("stop", "immediate")
 
-    def sql(self, statement):
-        database = f"host={self.socket} port=5432 user=postgres dbname=postgres"
+    def sql(self, statement, name="postgres"):
+        database = f"host={self.socket} port=5432 user=postgres dbname={name}"
         return run(Path(os.environ["STAGE_BIN"], "psql"), "-XAtq", "-c", statement, database)
 
     def set(self, name, value):
@@ -195,6 +195,37 @@ def loss_of_a_collection(peers, database):
     is_repaired(collection, peer, warnings)
 
 
+def start_beside_a_reader(peers):
+    """The reader holds the table of a replica that the peer has lost."""
+    peer, other = peers[-1], peers[0]
+    collection = Replicated(peers, "held", shard_number=1)
+    write(collection, other, range(10))
+    with open_transaction(peer, "SELECT FROM qdrant_local.held"):
+        other.post(f"{collection.path}/cluster", {"drop_replica": {"shard_id": 0, "peer_id": peer.id}})
+        wait_until(lambda: not peer.get(f"{collection.path}/cluster")["local_shards"], "the replica's end")
+        peer.stop().launch().wait_ready()
+        write(collection, peer, range(10, 20))
+        same(ids_through(collection, peer), list(range(20)))
+        back = {"shard_id": 0, "from_peer_id": other.id, "to_peer_id": peer.id}
+        other.post(f"{collection.path}/cluster?timeout=1", {"replicate_shard": back})
+    wait_until(lambda: peer.psql("SELECT count(*) FROM qdrant_local.held") == "20", "the new replica")
+    collection.wait_until_equal()
+    collection.drop()
+
+
+def first_start_beside_an_overload(cluster, server):
+    server.sql("CREATE DATABASE open OWNER vecextd")
+    server.sql(
+        """SET ROLE vecextd; CREATE SEQUENCE calls;
+        CREATE FUNCTION counted(oid, regclass) RETURNS boolean STABLE RETURN nextval('calls') > 0;
+        CREATE OPERATOR = (LEFTARG = oid, RIGHTARG = regclass, FUNCTION = counted, RESTRICT = eqsel)""",
+        "open",
+    )
+    node = cluster.peer({"postgres.url": f"host={server.socket} port=5432 user=postgres dbname=open"})
+    assert node.launch().wait_exit() != 0 and "untrusted overload" in node.log(), node.log()
+    same(server.sql("SELECT is_called FROM calls", "open"), "f")
+
+
 def main():
     with (
         Cluster() as cluster,
@@ -205,6 +236,8 @@ def main():
         first = cluster.peer({"postgres.url": a.url}).start()
         peers = [first, *(cluster.peer({"postgres.url": each.url}, first).start() for each in (b, c))]
         wait_for_agreement(peers)
+        cluster.case("a first start runs no other role's overload", first_start_beside_an_overload, cluster, a.primary)
+        cluster.case("a peer starts beside a reader", start_beside_a_reader, peers)
         cluster.case("a standby that lacks updates takes over", loss_while_running, peers, c)
         cluster.case("it does so while the peer is stopped", loss_while_stopped, peers, c)
         cluster.case("it does so while the other peers are down", loss_without_majority, peers, c)

@@ -123,6 +123,15 @@ def test_its_overloads_do_not_run_as_vecextd(node):
     node.put("/collections/overloaded", {"vectors": {"size": 2, "distance": "Dot"}})
 
 
+def test_its_views_keep_their_overloads_when_a_vector_is_deleted(node):
+    node.put("/collections/overloaded/vectors/w", {"dense": {"size": 2, "distance": "Dot"}})
+    node.psql("""CREATE FUNCTION round(float8, int) RETURNS numeric RETURN round($1::numeric, $2);
+        ALTER FUNCTION round(float8, int) OWNER TO shop;
+        CREATE VIEW report AS SELECT round(count(*)::float8, 2) FROM qdrant.overloaded""")
+    node.delete("/collections/overloaded/vectors/w")
+    same(node.psql("TABLE report"), "0.00")
+
+
 def test_it_runs_as_a_nameless_process_1_on_a_read_only_root(peer):
     peer.program = shutil.copy(peer.program, peer.directory)
     peer.storage.mkdir()
