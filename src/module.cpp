@@ -70,7 +70,7 @@ struct {
 	set_rel_pathlist_hook_type rel_pathlist;
 	create_upper_paths_hook_type upper_paths;
 	ExecutorStart_hook_type executor_start;
-	ExecutorFinish_hook_type executor_finish;
+	ExecutorEnd_hook_type executor_end;
 	object_access_hook_type object_access;
 	shmem_request_hook_type shmem_request;
 	shmem_startup_hook_type shmem_startup;
@@ -166,10 +166,10 @@ void on_executor_start(QueryDesc *query, int flags)
 	search::make_merges_lazy(query);
 }
 
-void on_executor_finish(QueryDesc *query)
+void on_executor_end(QueryDesc *query)
 {
 	foreign::check_view_inserts(query);
-	(earlier_hooks.executor_finish ? earlier_hooks.executor_finish : standard_ExecutorFinish)(query);
+	(earlier_hooks.executor_end ? earlier_hooks.executor_end : standard_ExecutorEnd)(query);
 }
 
 void on_object_access(ObjectAccessType access, Oid catalog, Oid id, int column, void *argument)
@@ -215,7 +215,7 @@ void set_hooks()
 	earlier_hooks.rel_pathlist = std::exchange(set_rel_pathlist_hook, on_rel_pathlist);
 	earlier_hooks.upper_paths = std::exchange(create_upper_paths_hook, on_upper_paths);
 	earlier_hooks.executor_start = std::exchange(ExecutorStart_hook, on_executor_start);
-	earlier_hooks.executor_finish = std::exchange(ExecutorFinish_hook, on_executor_finish);
+	earlier_hooks.executor_end = std::exchange(ExecutorEnd_hook, on_executor_end);
 	earlier_hooks.object_access = std::exchange(object_access_hook, on_object_access);
 	if (process_shared_preload_libraries_in_progress) {
 		earlier_hooks.shmem_request = std::exchange(shmem_request_hook, on_shmem_request);

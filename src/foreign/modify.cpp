@@ -36,8 +36,8 @@ void refuse_on_conflict()
 {
 	ereport(ERROR,
 			(errcode(ERRCODE_FEATURE_NOT_SUPPORTED), errmsg("a collection does not support this form of ON CONFLICT"),
-			 errhint("A plain INSERT replaces an existing point. Its foreign table also takes ON CONFLICT DO NOTHING "
-					 "without a list of columns.")));
+			 errhint("A plain INSERT replaces an existing point. To skip such points, use WHERE NOT EXISTS. A foreign "
+					 "table also takes ON CONFLICT DO NOTHING without a list of columns.")));
 }
 
 void refuse_version()

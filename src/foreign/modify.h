@@ -18,7 +18,7 @@ bool is_collection_table(Oid table);
  * for a list of columns on a foreign table, for which PostgreSQL would ask for an index. */
 void check_view_insert(const Query *query);
 
-/* The same for the views of a single node. Call it when a statement starts, and again before it finishes: the view's
+/* The same for the views of a single node. Call it when a statement starts, and again before it ends: the view's
  * trigger may be the first to load the library. */
 void check_view_inserts(const QueryDesc *query);
 

@@ -39,7 +39,7 @@ DO $$ BEGIN
 	IF NOT EXISTS (SELECT FROM pg_extension e
 			JOIN pg_depend d ON d.refclassid = 'pg_extension'::regclass AND d.refobjid = e.oid AND d.deptype = 'e'
 			JOIN pg_type t ON d.classid = 'pg_type'::regclass AND d.objid = t.oid
-			WHERE e.extname = 'vector' AND t.typname = 'point_id') THEN
+			WHERE e.extname IN ('vecext', 'vector') AND t.typname = 'point_id') THEN
 		SET LOCAL search_path TO DEFAULT;
 		CREATE EXTENSION IF NOT EXISTS vecext;
 	END IF;

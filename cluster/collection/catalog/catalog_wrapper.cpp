@@ -178,7 +178,7 @@ Catalog::DueViews Catalog::mend_views(bool is_peer)
 	for (const StoredCollection &collection : load()) {
 		if (!outdated.contains(collection.number) ||
 			try_to("replace the SQL views of collection " + collection.name,
-				   (is_peer ? kPeerLockLimit : "") + renew_views_script(collection)) ||
+				   (is_peer ? "SET LOCAL lock_timeout = '100ms';" : "") + renew_views_script(collection)) ||
 			!is_peer)
 			continue;
 		std::vector<model::ShardId> &shards = due[collection.name];

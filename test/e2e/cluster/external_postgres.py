@@ -226,6 +226,19 @@ def first_start_beside_an_overload(cluster, server):
     same(server.sql("SELECT is_called FROM calls", "open"), "f")
 
 
+def conflict_before_the_library_is_loaded(cluster, server):
+    server.sql("CREATE DATABASE single")
+    url = f"host={server.socket} port=5432 user=postgres dbname=single"
+    node = cluster.single({"postgres.url": url}).start()
+    node.put("/collections/kept", {"vectors": {}})
+    node.psql("""INSERT INTO qdrant.kept (id, payload) VALUES (1, '{"n": 1}'); CREATE TABLE ids AS TABLE qdrant.kept""")
+    insert = "INSERT INTO qdrant.kept (id) SELECT id FROM ids ON CONFLICT DO NOTHING"
+    for statement in (insert, f"WITH added AS ({insert}) SELECT 1"):
+        assert "ON CONFLICT" in node.psql_error(statement), statement
+    same(node.psql("SELECT payload FROM qdrant.kept"), '{"n": 1}')
+    node.stop()
+
+
 def main():
     with (
         Cluster() as cluster,
@@ -237,6 +250,7 @@ def main():
         peers = [first, *(cluster.peer({"postgres.url": each.url}, first).start() for each in (b, c))]
         wait_for_agreement(peers)
         cluster.case("a first start runs no other role's overload", first_start_beside_an_overload, cluster, a.primary)
+        cluster.case("a new session refuses ON CONFLICT", conflict_before_the_library_is_loaded, cluster, a.primary)
         cluster.case("a peer starts beside a reader", start_beside_a_reader, peers)
         cluster.case("a standby that lacks updates takes over", loss_while_running, peers, c)
         cluster.case("it does so while the peer is stopped", loss_while_stopped, peers, c)
