@@ -14,7 +14,7 @@ ANALYZE spot, pick;
 CREATE ROLE spot_reader;
 GRANT SELECT ON spot TO spot_reader;
 ALTER TABLE spot ENABLE ROW LEVEL SECURITY;
-CREATE POLICY seen ON spot USING (tenant > 150);
+CREATE POLICY seen ON spot USING (tenant > coalesce(current_setting('app.least', true)::int, 150));
 
 CREATE FUNCTION result(statement text, OUT rows text) LANGUAGE plpgsql
 AS $$ BEGIN EXECUTE format('SELECT array_agg(r ORDER BY r) FROM (%s) r', statement) INTO STRICT rows; END $$;
@@ -55,6 +55,8 @@ BEGIN
 	RETURN NEXT is(work(format('SELECT FROM spot JOIN pick USING (id) WHERE v <-> %L < %s', query, tenth), 'Searches'), NULL,
 		method || ' leaves a middling bound to a narrow join');
 	RETURN NEXT cmp_ok(work(format(nearest, 14000), 'Rows Checked'), '<', 14000, method || ' searches a wide window of each outer row');
+	RETURN NEXT isnt(work(format(nearest, '14000 AND topic < 50'), 'Searches'), NULL, method || ' does so beside a mild filter');
+	RETURN NEXT is(work(format(nearest, '14000 AND topic = 50'), 'Searches'), NULL, method || ' sorts beside a selective one');
 	RETURN NEXT is(result(format(nearest, 30)), exact(format(nearest, 30)), method || ' is exact in a narrow one');
 
 	PREPARE latest (vector, float8) AS SELECT id FROM spot WHERE v <-> $1 < $2 ORDER BY id DESC LIMIT 20;
@@ -79,7 +81,7 @@ BEGIN
 	SET ROLE spot_reader;
 	RETURN NEXT lives_ok(format('EXPLAIN ' || latest, query, 20), method || ' samples no policy that can fail');
 	RESET ROLE;
-	ALTER POLICY seen ON spot USING (tenant > 150);
+	ALTER POLICY seen ON spot USING (tenant > coalesce(current_setting('app.least', true)::int, 150));
 	DROP INDEX near;
 END $$;
 SELECT test_method(method) FROM unnest('{hnsw,inverted}'::text[]) method;

@@ -9,6 +9,7 @@ extern "C" {
 #include "access/table.h"
 #include "access/tableam.h"
 #include "executor/executor.h"
+#include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
@@ -35,6 +36,24 @@ Node *policy_conditions(const PlannerInfo *root, const RelOptInfo *rel)
 	return reinterpret_cast<Node *>(conditions);
 }
 
+/* contain_leaked_vars() distrusts some kinds of expressions even if they have no column. */
+Node *only_uses_of_columns(Node *node, void *has_case)
+{
+	if (node == nullptr)
+		return nullptr;
+	if (!IsA(node, List) && !contain_var_clause(node))
+		return makeBoolConst(true, false);
+	*static_cast<bool *>(has_case) |= IsA(node, CaseExpr);
+	return IsA(node, CaseExpr) ? node : pg::change_expression(node, only_uses_of_columns, has_case);
+}
+
+/* A CASE may guard a branch that fails. */
+bool may_fail_on_a_row(Node *conditions)
+{
+	bool has_case = false;
+	return contain_leaked_vars(only_uses_of_columns(conditions, &has_case)) || has_case;
+}
+
 } /* namespace */
 
 bool PolicyFilter::can_test(const PlannerInfo *root, const RelOptInfo *rel)
@@ -45,7 +64,7 @@ bool PolicyFilter::can_test(const PlannerInfo *root, const RelOptInfo *rel)
 		return false;
 	Node *conditions = policy_conditions(root, rel);
 	return !contain_subplans(conditions) && !has_parameter(conditions, PARAM_EXEC) &&
-		   !contain_volatile_functions(conditions) && !contain_leaked_vars(conditions);
+		   !contain_volatile_functions(conditions) && !may_fail_on_a_row(conditions);
 }
 
 /* Stable functions are called once, and not for each row. */

@@ -118,7 +118,9 @@ bool depends_on_lists(PlannerInfo *root, const SearchGoal &goal, const FilterPat
 bool depends_on_parameters(const SearchGoal &goal, const FilterPaths &filter)
 {
 	const RelOptInfo *rel = goal.form.index->rel;
-	return goal.ordered && filter.bitmap != nullptr && rel->rows > kFewRows &&
+	constexpr double kLeastShare = 0.1; /* if other conditions reject more, a search costs more than the sort */
+	const double members = bitmap_rows(rel, filter.bitmap);
+	return goal.ordered && members > kFewRows && rel->rows >= kLeastShare * members &&
 		   !knows_values(list_delete_ptr(list_copy(rel->baserestrictinfo), goal.condition));
 }
 
