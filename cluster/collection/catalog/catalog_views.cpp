@@ -86,6 +86,7 @@ constexpr char kReplaceView[] = R"sql(
 		(SELECT 'WITH (' || array_to_string(reloptions, ', ') || ')' FROM pg_class WHERE oid = former), {query});
 	dependents text;
 	triggers text;
+	trees text;
 	successor oid;
 	step text;
 BEGIN
@@ -94,10 +95,18 @@ BEGIN
 		EXIT replacement;
 	END IF;
 	SELECT coalesce(string_agg(format('CREATE OR REPLACE VIEW %s.%I %s AS %s', relnamespace::regnamespace, relname,
-		'WITH (' || array_to_string(reloptions, ', ') || ')', pg_get_viewdef(oid)), ';' ORDER BY oid DESC), '') INTO dependents
+		'WITH (' || array_to_string(reloptions, ', ') || ')', pg_get_viewdef(oid)), ';' ORDER BY oid DESC), ''),
+		string_agg((SELECT string_agg(ev_action::text, '') FROM pg_rewrite WHERE ev_class = pg_class.oid), '') INTO dependents, trees
 	FROM pg_class WHERE relkind = 'v' AND oid <> former AND oid IN (SELECT r.ev_class FROM pg_rewrite r JOIN pg_depend d
 		ON (d.classid, d.objid, d.refclassid, d.refobjid) = ('pg_rewrite'::regclass, r.oid, 'pg_class'::regclass, former));
-	SELECT coalesce(string_agg(pg_get_triggerdef(oid), ';'), '') INTO triggers FROM pg_trigger WHERE tgrelid = former;
+	SELECT coalesce(string_agg(pg_get_triggerdef(oid), ';'), ''), concat(trees, string_agg(tgqual::text, '')) INTO triggers, trees
+	FROM pg_trigger WHERE tgrelid = former;
+	-- Reading a constant of another role's array, range or row type can run the constraint of a domain as our role.
+	IF EXISTS (SELECT FROM regexp_matches(trees, ':consttype ([0-9]+)', 'g') AS m (number) JOIN pg_type t ON t.oid = number[1]::oid
+			WHERE NOT pg_has_role(t.typowner, current_user, 'USAGE') AND NOT EXISTS (SELECT FROM pg_type plain
+				WHERE plain.oid IN (t.oid, t.typelem) AND plain.typtype IN ('b', 'e') AND plain.typelem = 0)) THEN
+		RAISE dependent_objects_still_exist;
+	END IF;
 	IF current_setting('vecext.refuse_untrusted_overloads', true) = 'on' THEN -- these views are not run here
 		dependents := 'SET LOCAL vecext.refuse_untrusted_overloads = off;' || dependents
 			|| ';SET LOCAL vecext.refuse_untrusted_overloads = on;';

@@ -132,6 +132,18 @@ def test_its_views_keep_their_overloads_when_a_vector_is_deleted(node):
     same(node.psql("TABLE report"), "0.00")
 
 
+def test_the_constraints_of_its_domains_do_not_run_then(node):
+    node.put("/collections/overloaded/vectors/w", {"dense": {"size": 2, "distance": "Dot"}})
+    node.psql("""CREATE SCHEMA shop AUTHORIZATION shop; GRANT USAGE ON SCHEMA qdrant TO shop; SET ROLE shop;
+        CREATE SEQUENCE calls; CREATE DOMAIN counted AS int CHECK (nextval('calls') > 0);
+        CREATE VIEW listed AS SELECT id, '{1}'::counted[] FROM qdrant.overloaded; ALTER SEQUENCE calls RESTART""")
+    answer = node.request("DELETE", "/collections/overloaded/vectors/w")
+    same(node.psql("SELECT is_called FROM shop.calls"), "f")
+    assert "shop.listed" in answer.error, answer
+    node.psql("DROP VIEW shop.listed")
+    node.delete("/collections/overloaded/vectors/w")
+
+
 def test_it_runs_as_a_nameless_process_1_on_a_read_only_root(peer):
     peer.program = shutil.copy(peer.program, peer.directory)
     peer.storage.mkdir()
