@@ -14,7 +14,7 @@ CREATE COLLATION any_case FROM "C";
 CREATE FUNCTION q() RETURNS vector IMMUTABLE PARALLEL SAFE RETURN '[0.5, 0.5, 0.5]'::vector;
 CREATE FUNCTION me() RETURNS int STABLE PARALLEL SAFE RETURN current_setting('app.reader')::int;
 CREATE TABLE note AS SELECT i AS id, nullif(i / 2, 0) AS doc, i % 1500 AS owner, ('d' || i / 2)::varchar AS label,
-	('D' || i / 2) COLLATE any_case AS title, (i / 2)::point_id AS point,
+	(CASE WHEN :'has_icu' THEN 'D' ELSE 'd' END || i / 2) COLLATE any_case AS title, (i / 2)::point_id AS point,
 	ARRAY[random(), random(), random()]::vector(3) AS v
 FROM generate_series(1, 6000) i;
 CREATE INDEX by_doc ON note (doc);
