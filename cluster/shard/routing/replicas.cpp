@@ -13,7 +13,8 @@ namespace vecext::shard {
 
 namespace {
 
-/* A caller may hear that a replica has become active before the replica does. */
+/* A caller may hear that a replica has become active before the replica does. One that moves away may stop being
+ * readable before its placement says so. */
 constexpr std::chrono::milliseconds kWaitToBeReadable{2000}, kReadablePollPeriod{5};
 
 model::Error not_readable(const Replicas &replicas)
@@ -67,22 +68,23 @@ bool Replicas::is_readable_here() const
 ReadAnswer Replicas::read_here(const ShardSchema &schema, const ReadRequest &request, model::Stamp routing,
 							   Patience patience, model::Deadline deadline) const
 {
-	const model::Deadline give_up = deadline.not_after(std::chrono::steady_clock::now() + kWaitToBeReadable);
-	while (!is_readable_here()) {
-		require_route(*this, routing);
-		if (!table || patience == Patience::kFailOver || give_up.is_over())
-			throw not_readable(*this);
-		before_wait();
-		std::this_thread::sleep_for(kReadablePollPeriod);
-	}
 	std::optional<postgres::FailFast> fail_fast;
 	if (patience == Patience::kFailOver)
 		fail_fast.emplace();
-	ReadAnswer answer = table->read(schema, request, deadline);
-	require_route(*this, routing);
-	if (!is_readable_here()) /* the statement may have seen half of a repair */
-		throw not_readable(*this);
-	return answer;
+	for (std::optional<model::Deadline> give_up;; std::this_thread::sleep_for(kReadablePollPeriod)) {
+		if (is_readable_here()) {
+			ReadAnswer answer = table->read(schema, request, deadline);
+			require_route(*this, routing);
+			if (is_readable_here()) /* otherwise the statement may have seen half of a repair */
+				return answer;
+		}
+		require_route(*this, routing);
+		if (!give_up)
+			give_up = deadline.not_after(std::chrono::steady_clock::now() + kWaitToBeReadable);
+		if (!table || patience == Patience::kFailOver || give_up->is_over())
+			throw not_readable(*this);
+		before_wait();
+	}
 }
 
 ReadAnswer Replicas::read_as_leader(const ShardSchema &schema, const ReadRequest &request, const LeaderCall &call) const
