@@ -103,11 +103,10 @@ void refuse_if_overload(Oid catalog, Oid id)
 		!has_trusted_namesake(catalog == TypeRelationId ? ProcedureRelationId : catalog, object.name))
 		return;
 	const ObjectAddress address = {catalog, id, 0};
-	ereport(ERROR,
-			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-			 errmsg("%s %s of role \"%s\" is an untrusted overload", getObjectTypeDescription(&address, false),
-					getObjectIdentity(&address, false), GetUserNameFromId(object.owner, false)),
-			 errhint("Move it to another schema, or make \"%s\" its owner.", GetUserNameFromId(GetUserId(), false))));
+	ereport(ERROR, (errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+					errmsg("%s %s of role \"%s\" is an untrusted overload", getObjectTypeDescription(&address, false),
+						   getObjectIdentity(&address, false), GetUserNameFromId(object.owner, false)),
+					errhint("Move it to another schema, or drop it.")));
 }
 
 bool check_called_function(Oid function, void * /*context*/)
