@@ -87,6 +87,7 @@ constexpr char kReplaceView[] = R"sql(
 	dependents text;
 	triggers text;
 	trees text;
+	untrusted text;
 	successor oid;
 	step text;
 BEGIN
@@ -101,10 +102,16 @@ BEGIN
 		ON (d.classid, d.objid, d.refclassid, d.refobjid) = ('pg_rewrite'::regclass, r.oid, 'pg_class'::regclass, former));
 	SELECT coalesce(string_agg(pg_get_triggerdef(oid), ';'), ''), concat(trees, string_agg(tgqual::text, '')) INTO triggers, trees
 	FROM pg_trigger WHERE tgrelid = former;
-	-- Reading a constant of another role's array, range or row type can run the constraint of a domain as our role.
-	IF EXISTS (SELECT FROM regexp_matches(trees, ':consttype ([0-9]+)', 'g') AS m (number) JOIN pg_type t ON t.oid = number[1]::oid
-			WHERE NOT pg_has_role(t.typowner, current_user, 'USAGE') AND NOT EXISTS (SELECT FROM pg_type plain
-				WHERE plain.oid IN (t.oid, t.typelem) AND plain.typtype IN ('b', 'e') AND plain.typelem = 0)) THEN
+	trees := concat(trees, (SELECT string_agg(adbin::text, '') FROM pg_attrdef WHERE adrelid = former));
+	-- Reading a constant runs the constraints of the domains within it as our role. The owner of a row type can add one.
+	WITH RECURSIVE parts (part) AS (
+		SELECT (regexp_matches(trees, ':consttype ([0-9]+) [^{{}}]*:constisnull false', 'g'))[1]::oid
+		UNION SELECT inner_part FROM parts JOIN pg_type ON oid = part, LATERAL (VALUES (typelem), (typbasetype)
+			UNION ALL SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0
+			UNION ALL SELECT rngsubtype FROM pg_range WHERE part IN (rngtypid, rngmultitypid)) AS i (inner_part))
+	SELECT min(part::regtype::text) INTO untrusted FROM parts JOIN pg_type ON oid = part
+	WHERE typtype IN ('c', 'd') AND NOT pg_has_role(typowner, current_user, 'USAGE');
+	IF untrusted IS NOT NULL THEN
 		RAISE dependent_objects_still_exist;
 	END IF;
 	IF current_setting('vecext.refuse_untrusted_overloads', true) = 'on' THEN -- these views are not run here
@@ -140,7 +147,8 @@ EXCEPTION WHEN dependent_objects_still_exist OR undefined_column THEN
 	RAISE dependent_objects_still_exist USING
 		DETAIL = coalesce((SELECT string_agg(DISTINCT pg_describe_object('pg_class'::regclass, r.ev_class, 0), ', ')
 			FROM pg_rewrite r JOIN pg_depend d ON (d.classid, d.objid, d.refobjid) = ('pg_rewrite'::regclass, r.oid, former)
-			WHERE r.ev_class <> former), SQLERRM),
+			WHERE r.ev_class <> former), CASE WHEN untrusted IS NULL THEN SQLERRM ELSE 'a default or a trigger' END)
+			|| coalesce(' (a constant has another role''s type ' || untrusted || ')', ''),
 		MESSAGE = format('cannot drop a column of view %s because other objects depend on it', target);
 END)sql";
 

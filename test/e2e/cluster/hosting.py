@@ -132,15 +132,28 @@ def test_its_views_keep_their_overloads_when_a_vector_is_deleted(node):
     same(node.psql("TABLE report"), "0.00")
 
 
+def refuse_deletion(node):
+    node.psql("ALTER SEQUENCE shop.calls RESTART")
+    answer = node.request("DELETE", "/collections/overloaded/vectors/w")
+    same(node.psql("SELECT is_called FROM shop.calls"), "f")
+    return answer.error
+
+
 def test_the_constraints_of_its_domains_do_not_run_then(node):
     node.put("/collections/overloaded/vectors/w", {"dense": {"size": 2, "distance": "Dot"}})
     node.psql("""CREATE SCHEMA shop AUTHORIZATION shop; GRANT USAGE ON SCHEMA qdrant TO shop; SET ROLE shop;
         CREATE SEQUENCE calls; CREATE DOMAIN counted AS int CHECK (nextval('calls') > 0);
-        CREATE VIEW listed AS SELECT id, '{1}'::counted[] FROM qdrant.overloaded; ALTER SEQUENCE calls RESTART""")
-    answer = node.request("DELETE", "/collections/overloaded/vectors/w")
-    same(node.psql("SELECT is_called FROM shop.calls"), "f")
-    assert "shop.listed" in answer.error, answer
-    node.psql("DROP VIEW shop.listed")
+        CREATE TYPE item AS (price counted); RESET ROLE;
+        CREATE TABLE stock (n shop.counted); CREATE DOMAIN wrapped AS shop.counted;
+        CREATE TYPE span AS RANGE (subtype = shop.counted, multirange_type_name = spans)""")
+    for constant in "'{1}'::shop.counted[]", "'(1)'::stock", "'{1}'::wrapped[]", "'[1,2]'::span", "'{[1,2]}'::spans":
+        node.psql(f"SET ROLE shop; CREATE VIEW listed AS SELECT id, {constant} FROM qdrant.overloaded")
+        assert "shop.listed" in refuse_deletion(node), constant
+        node.psql("DROP VIEW shop.listed")
+    node.psql("ALTER VIEW qdrant.overloaded ALTER payload SET DEFAULT to_jsonb('{1}'::shop.counted[])")
+    assert "shop.counted" in refuse_deletion(node)
+    node.psql("""ALTER VIEW qdrant.overloaded ALTER payload DROP DEFAULT; SET ROLE shop;
+        CREATE VIEW typed AS SELECT jsonb_populate_record(NULL::item, payload) FROM qdrant.overloaded""")
     node.delete("/collections/overloaded/vectors/w")
 
 
