@@ -23,7 +23,7 @@ CREATE FUNCTION work(statement text, counter text, bitmap text DEFAULT NULL) RET
 DECLARE
 	plan jsonb;
 BEGIN
-	EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || statement INTO plan;
+	EXECUTE 'EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) ' || statement INTO plan;
 	plan := jsonb_path_query_first(plan, 'strict $.** ? (@.Index == "near")');
 	RETURN (CASE WHEN bitmap IS NULL THEN plan WHEN plan #>> '{Plans,0,Index Name}' = bitmap THEN plan #> '{Plans,0}' END -> counter)::numeric;
 END $$;
@@ -35,6 +35,7 @@ DECLARE
 	probe text := 'SELECT id FROM spot a WHERE id <= 10 AND EXISTS (SELECT FROM spot b WHERE a.v <-> b.v < 2 AND %s)';
 	nearest text := 'SELECT a.id AS a, b.id AS b FROM spot a,
 		LATERAL (SELECT id FROM spot WHERE id BETWEEN a.id AND a.id + %s ORDER BY v <-> a.v LIMIT 10) b WHERE a.id <= 10';
+	misjudged text := '2000 AND id % 500 > 498';
 	latest text := 'SELECT id FROM spot WHERE v <-> %L < %s ORDER BY id DESC LIMIT 20';
 	query vector := (SELECT v FROM spot WHERE id = 1);
 	half float8 := (SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY v <-> query) FROM spot);
@@ -57,6 +58,11 @@ BEGIN
 	RETURN NEXT cmp_ok(work(format(nearest, 14000), 'Rows Checked'), '<', 14000, method || ' searches a wide window of each outer row');
 	RETURN NEXT isnt(work(format(nearest, '14000 AND topic < 50'), 'Searches'), NULL, method || ' does so beside a mild filter');
 	RETURN NEXT is(work(format(nearest, '14000 AND topic = 50'), 'Searches'), NULL, method || ' sorts beside a selective one');
+	SET LOCAL hnsw.debug_build_copy = on;
+	PERFORM result(format(nearest, 14000));
+	RETURN NEXT cmp_ok(work(format(nearest, misjudged), 'Shared Hit Blocks'), '<', 15000, method || ' learns that a filter keeps few rows');
+	RETURN NEXT is(result(format(nearest, misjudged)), exact(format(nearest, misjudged)), method || ' finds those');
+	RESET hnsw.debug_build_copy;
 	RETURN NEXT is(result(format(nearest, 30)), exact(format(nearest, 30)), method || ' is exact in a narrow one');
 
 	PREPARE latest (vector, float8) AS SELECT id FROM spot WHERE v <-> $1 < $2 ORDER BY id DESC LIMIT 20;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "search/run/exact_search.h"
 #include "search/run/explain_lines.h"
 #include "search/run/filtered_search.h"
 #include "search/run/shortlist_method.h"
@@ -49,11 +50,17 @@ private:
 			   std::isinf(inverted::search_effort(search_.plan.index));
 	}
 
+	bool rejects_nearly_all(double members) const
+	{
+		return search_.query.rejected_last_time > rows_to_pass() &&
+			   has_few_matches(search_.query, members, rows_wanted());
+	}
+
 	bool bitmap_pays() const override
 	{
 		const FilterEstimates &estimates = search_.query.estimates;
 		const double members = std::clamp(estimates.members, 1.0, estimates.nodes);
-		return search_.bitmap.members != nullptr ||
+		return search_.bitmap.members != nullptr || rejects_nearly_all(search_.bitmap.last_count) ||
 			   members * kMemberCost < rows_to_pass() * (estimates.nodes / members - 1) * test_cost();
 	}
 
@@ -62,7 +69,8 @@ private:
 	{
 		constexpr double kEntriesPerPassed = 4;
 		const double share = std::min(kEntriesPerPassed * rows_to_pass() / std::max(members, 1.0), 2.0);
-		return (members - 2 * rows_wanted()) * distance_cost() <= share * search_.query.estimates.nodes * code_cost();
+		return rejects_nearly_all(members) ||
+			   (members - 2 * rows_wanted()) * distance_cost() <= share * search_.query.estimates.nodes * code_cost();
 	}
 
 	bool is_spent(const candidates::Effort & /*effort*/) const override

@@ -194,6 +194,12 @@ bool can_read_members(const FilteredSearch &search)
 	return search.bitmap.members->lossy_pages == 0 || search.table->relation->rd_tableam->scan_set_tidrange != nullptr;
 }
 
+bool has_few_matches(const ScanQuery &query, double members, double sought)
+{
+	constexpr double kLeastMatchesPerSought = 4;
+	return members - query.rejected_last_time < kLeastMatchesPerSought * sought;
+}
+
 void measure_by_operator(FilteredSearch &search)
 {
 	ScanQuery &query = search.query;

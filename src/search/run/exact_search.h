@@ -16,6 +16,10 @@ namespace vecext::search {
  * need not have such scans. */
 bool can_read_members(const FilteredSearch &search);
 
+/* Whether so few of a bitmap's members are likely to pass that any strategy would read most of them. That is fastest in
+ * the order of the table. The planner often misjudges further conditions, so this goes by the scan before. */
+bool has_few_matches(const ScanQuery &query, double members, double sought);
+
 /* Sets ScanQuery::by_operator. */
 void measure_by_operator(FilteredSearch &search);
 

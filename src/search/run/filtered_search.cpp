@@ -119,7 +119,12 @@ void forget_query(FilteredSearch &search)
 {
 	end_table_scan(search.batch);
 	MemoryContextReset(search.query_context);
+	const bool tested_members =
+		(search.strategy == Strategy::kExact || search.strategy == Strategy::kSteered) && search.plan.rest != nullptr;
+	const uint64 rejected = search.stats.rows_rejected - search.query.rejected_at_start;
 	search.query = {};
+	search.query.rejected_at_start = search.stats.rows_rejected;
+	search.query.rejected_last_time = tested_members ? static_cast<double>(rejected) : 0;
 	search.returned = {};
 	search.returned.keys.init(pg::context_arena(search.query_context), 64);
 	search.batch = {};

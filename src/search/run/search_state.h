@@ -82,6 +82,8 @@ struct ScanQuery {
 	NullableDatum overlap;
 	SearchSpec spec;
 	FilterEstimates estimates;
+	uint64 rejected_at_start;  /* SearchStats::rows_rejected */
+	double rejected_last_time; /* by the scan before, if that tested further conditions on a bitmap's rows; else 0 */
 
 	/* Set by the first batch. */
 	bool drops_late_rows;  /* those that are found after a farther one was returned */

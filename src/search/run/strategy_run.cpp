@@ -186,8 +186,6 @@ bool search_graph(FilteredSearch &search, GraphState &graph, Probes &probes, Att
 /* A source that finds the nearest rows of the bitmap or of the table by the index's bounds, or null. */
 candidates::CandidateSource *open_exact_source(FilteredSearch &search, const GraphState &graph)
 {
-	/* With fewer members for each row sought, most would be read anyway, and in a worse order. */
-	constexpr uint64 kLeastMembersPerSought = 4;
 	const SearchSpec &spec = search.query.spec;
 	const Coverage &coverage = graph.coverage;
 	/* Their bounds would hide zero vectors, whose NaN is above all numbers. */
@@ -196,7 +194,7 @@ candidates::CandidateSource *open_exact_source(FilteredSearch &search, const Gra
 		return nullptr;
 	if (graph.choice.strategy == Strategy::kExact) {
 		const pg::FilterRows &members = *search.bitmap.members;
-		if (members.lossy_pages > 0 || members.exact_rows < kLeastMembersPerSought * graph.choice.sought)
+		if (members.lossy_pages > 0 || has_few_matches(search.query, members.exact_rows, graph.choice.sought))
 			return nullptr;
 		search.table->set_filter(search.plan.rest, search.plan.quals, nullptr);
 		return hnsw::open_listed_rows(graph.index, members, coverage.range,
