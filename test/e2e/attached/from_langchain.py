@@ -48,7 +48,7 @@ def vector_store(browser, node):
     browser.go("collections/notes/points")
     browser.sees("public.notes")
     browser.sees("40 points")
-    browser.shows(".tabs a", ["Points", "Search", "Indexes", "Map"])
+    browser.shows(".tabs a", ["Points", "Search", "Indexes", "Map", "Settings"])
     browser.go(f"collections/notes/points?point={ids[3]}")
     browser.click("Similar")
     nearest = [document.id for document in store.similarity_search("note 3", k=11)]
@@ -57,6 +57,8 @@ def vector_store(browser, node):
     browser.go("collections/notes/indexes")
     browser.sees("topic")
     assert "Payload index" not in browser.texts("button")
+    browser.go("collections/notes/settings")
+    browser.sees("Strict mode")
 
 
 def older_store(node):
