@@ -43,7 +43,7 @@ like "$output" 'Custom Scan \(Vector Search\)' "searches by SQL"
 like "$output" '"name": *"btrim"' "and through the API"
 # The commands that it prints at the end, each on a line of its own.
 like "$(as_ada sh -c "$(sed -n 's/^ *\(psql -h .* demo\)$/\1/p' <<<"$output") -XAtc 'SELECT count(*) > 3500 FROM catalog_docs'")" '^t$' "the printed psql line works"
-like "$(as_ada sh -c "$(sed -n "s/^ *\(psql -h .* api -c .*\)$/\1/p" <<<"$output")")" '\(3 rows\)' "so does that of the API's table"
+like "$(as_ada sh -c "$(sed -n "s/^ *\(psql -h .* demo -c .*\)$/\1/p" <<<"$output")")" '\(3 rows\)' "so does that of the API's table"
 mapfile -t requests < <(sed -n 's/^ *\(curl .*\)$/\1/p' <<<"$output")
 is "${#requests[@]}" 2 "two requests are printed"
 for request in "${requests[@]}"; do
