@@ -6,6 +6,7 @@
 # those are left out that look into what vecext has not, such as IVFFlat's lists. They run
 # without the node Vector Search, which finds more rows than they allow.
 # Part of `make check-long` only: it downloads the package, and takes minutes.
+# ONLY=ivfflat selects the Perl tests with that text in their names.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$harness/place.sh"
 perl -MIPC::Run -e 1 2>/dev/null || lacks "Perl's IPC::Run is not installed: .ci/deps.sh packages-deb.txt" || skip_all "$missing"
@@ -57,8 +58,10 @@ pgxs=$(dirname "$(dirname "$(pg_config --pgxs)")")/test
 perl_test() { # NAME
 	as_server mkdir "$dir/$1"
 	as_server env -C "$dir" PATH="$STAGE_BIN:$PATH" PGPORT=65432 PG_REGRESS="$pgxs/regress/pg_regress" TESTDIR="$dir/$1" \
-		TEMP_CONFIG="$dir/postgresql.conf" LC_ALL=C.UTF-8 perl -I "$pgxs/perl" "test/t/$1.pl" >"$tap_work/$1.tap" 2>&1 ||
-		echo "not ok - it ends with status $?" >>"$tap_work/$1.tap"
+		TEMP_CONFIG="$dir/postgresql.conf" LC_ALL=C.UTF-8 perl -I "$pgxs/perl" "test/t/$1.pl" >"$tap_work/$1.tap" 2>&1 || {
+		echo "not ok - it ends with status $?"
+		find "$dir/$1" -path '*/log/*' -type f -exec tail -n 12 {} + | cut -c 1-300 | sed 's/^/# /'
+	} >>"$tap_work/$1.tap"
 	rm -rf "${dir:?}/$1"
 }
 # Threads are no parallel workers, and the graph fits where pgvector's does not.
@@ -70,6 +73,7 @@ cycles=$(scaled 2)
 names=()
 for file in "$dir"/test/t/*.pl; do
 	name=$(basename "$file" .pl)
+	[[ $name = *"${ONLY:-}"* ]] || continue
 	grep -qx "$name" <(sed -n '/^== perl$/,$p' "$repo/test/server/pgvector_tests/differences.txt") && continue
 	[ "$(jobs -pr | wc -l)" -lt "${JOBS:-$(nproc)}" ] || wait -n
 	perl_test "$name" &
