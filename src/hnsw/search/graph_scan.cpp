@@ -202,6 +202,7 @@ private:
 
 	void search_everything()
 	{
+		leave_copy(search_);
 		prepare_codes_of_nodes(search_, search_->meta);
 		complete_pending();
 		sweep(search_);
