@@ -92,6 +92,14 @@ BEGIN
 END $$;
 SELECT test_method(method) FROM unnest('{hnsw,inverted}'::text[]) method;
 
+CREATE TABLE small AS SELECT * FROM spot WHERE id <= 3000;
+ALTER TABLE small ADD PRIMARY KEY (id);
+CREATE INDEX near ON small USING hnsw (v vector_l2_ops);
+ANALYZE small;
+SELECT is(work('SELECT FROM small a, LATERAL (SELECT FROM small WHERE id BETWEEN a.id AND a.id + 2500 ORDER BY v <-> a.v LIMIT 10) b
+	WHERE a.id <= 5', 'Searches'), 5, 'a window of a small table is searched too');
+DROP TABLE small;
+
 CREATE TABLE note AS SELECT i AS id, format('w%s w%s', i % 7, i % 13) AS body FROM generate_series(1, 40000) i;
 ALTER TABLE note ADD PRIMARY KEY (id);
 CREATE INDEX near ON note USING inverted (body text_bm25_ops);

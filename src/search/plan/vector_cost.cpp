@@ -120,7 +120,9 @@ bool depends_on_parameters(const SearchGoal &goal, const FilterPaths &filter)
 	const RelOptInfo *rel = goal.form.index->rel;
 	constexpr double kLeastShare = 0.1; /* if other conditions reject more, a search costs more than the sort */
 	const double members = bitmap_rows(rel, filter.bitmap);
-	return goal.ordered && members > kFewRows && rel->rows >= kLeastShare * members &&
+	const double few =
+		std::clamp(rel->tuples * DEFAULT_RANGE_INEQ_SEL - 1, kFewRows / 10, kFewRows); /* below that guess */
+	return goal.ordered && members > few && rel->rows >= kLeastShare * members &&
 		   !knows_values(list_delete_ptr(list_copy(rel->baserestrictinfo), goal.condition));
 }
 
