@@ -177,10 +177,10 @@ struct LayerSearch {
 		while (beam.pop(best)) {
 			if (!coded)
 				return true;
-			/* A node can be discarded twice with one estimate, and come back twice. */
+			/* A node can be discarded or held back twice with one estimate, and come back twice. */
 			bool known = false;
 			float &estimate = *estimates.at(best->id, &known);
-			const bool waits = !known || !keep_discarded || estimate != EstimateTable::kExpanded;
+			const bool waits = !known || estimate != EstimateTable::kExpanded;
 			estimate = EstimateTable::kExpanded;
 			if (waits)
 				return true;

@@ -135,7 +135,8 @@ private:
 	};
 
 	float limit() const { return leaders_.size() < depth_ ? HUGE_VALF : leaders_[0].upper; }
-	/* Where rows differ less than their estimates err, the leaders are only the luckiest. */
+	/* Where rows differ less than their estimates err, the leaders are only the luckiest. The bound is inclusive,
+	 * because a leader without an error lies right on it. */
 	float reach() const
 	{
 		return options_.measured_limit < HUGE_VALF ? std::max(limit(), options_.measured_limit) : limit();
@@ -186,7 +187,7 @@ private:
 		}
 		for (const std::span<NearEntry> rest : {std::span(fresh_.begin(), heap_end), std::span<NearEntry>(others)})
 			for (const NearEntry &entry : rest)
-				if (entry.lower < reach())
+				if (entry.lower <= reach())
 					kept_.push_back(entry);
 		fresh_.clear();
 		return status_.is_ok();
@@ -229,7 +230,7 @@ private:
 	{
 		if (!keep_fresh_entries())
 			return;
-		const auto far = std::ranges::partition(kept_, [&](const NearEntry &entry) { return entry.lower < reach(); });
+		const auto far = std::ranges::partition(kept_, [&](const NearEntry &entry) { return entry.lower <= reach(); });
 		kept_.resize(static_cast<uint32_t>(far.begin() - kept_.begin()));
 		const std::span<NearEntry> likely(kept_.begin(), std::min<uint64_t>(depth_, kept_.size()));
 		std::ranges::nth_element(kept_, kept_.begin() + likely.size(), {}, &NearEntry::lower);
