@@ -22,7 +22,7 @@ public:
 	explicit DenseMethod(FilteredSearch &search) : ShortlistMethod(search, "lists") {}
 
 private:
-	static constexpr double kMemberCost = 150, kScannedRowCost = 80;
+	static constexpr double kMemberCost = 150, kScannedRowCost = 80, kFineCodeCost = 1000;
 	/* A scan tests about so many rows that pass, for each row wanted and beyond that. */
 	static constexpr double kPassedPerRow = 6, kPassedAnyway = 40;
 
@@ -69,8 +69,9 @@ private:
 	{
 		constexpr double kEntriesPerPassed = 4;
 		const double share = std::min(kEntriesPerPassed * rows_to_pass() / std::max(members, 1.0), 2.0);
-		return rejects_nearly_all(members) ||
-			   (members - 2 * rows_wanted()) * distance_cost() <= share * search_.query.estimates.nodes * code_cost();
+		const double scan =
+			share * search_.query.estimates.nodes * code_cost() + rows_to_pass() * (kFineCodeCost + test_cost());
+		return rejects_nearly_all(members) || (members - 2 * rows_wanted()) * distance_cost() <= scan;
 	}
 
 	bool is_spent(const candidates::Effort & /*effort*/) const override
@@ -96,7 +97,7 @@ private:
 	 * as much as in a scan of the table. */
 	bool measures_too_many() const
 	{
-		constexpr double kFineCodeCost = 1000, kLeastBudget = 3e6;
+		constexpr double kLeastBudget = 3e6;
 		const candidates::SearchStats &now = search_.stats;
 		const double spent =
 			static_cast<double>(now.fine_codes - before_.fine_codes) * kFineCodeCost +
