@@ -80,6 +80,7 @@ for file in "$dir"/test/t/*.pl; do
 	names+=("$name")
 done
 wait
+[ "${#names[@]}" -gt 0 ] || bail_out "no Perl test matches ONLY=${ONLY:-}"
 for name in "${names[@]}"; do
 	adopt "$name" cat "$tap_work/$name.tap"
 done
