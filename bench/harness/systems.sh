@@ -69,5 +69,8 @@ measure_hnswlib() {
 	[[ " $PEERS " = *" hnswlib "* ]] && c++ -E -x c++ -include hnswlib/hnswlib.h /dev/null &>/dev/null || return 0
 	[ "$REUSE_PEER" = no ] || index=(--index "$(file_of "$ROWS" "m$M-efc$EF_CONSTRUCTION.hnswlib")")
 	curve program hnswlib --base "$BASE" --metric "$METRIC" --m "$M" \
-		--ef-construction "$EF_CONSTRUCTION" --threads "$THREADS" "${index[@]}"
+		--ef-construction "$EF_CONSTRUCTION" --threads "$(library_threads)" "${index[@]}"
 }
+
+# THREADS=0 builds without parallel workers in PostgreSQL. A library still needs one thread.
+library_threads() { echo "$((THREADS > 0 ? THREADS : 1))"; }

@@ -46,7 +46,7 @@ scenario_copy() {
 	[[ $BESIDE != auto && $BESIDE != *core* ]] || build_programs vecext-bench-core
 	start_server
 	measure_dense measure.py --with "$(index_options vecext)" --peers "$BESIDE" --reuse-peer "$REUSE_PEER" --only "$ONLY" \
-		--core "$PROGRAMS/vecext-bench-core.so" --m "$M" --ef-construction "$EF_CONSTRUCTION" --threads "$THREADS"
+		--core "$PROGRAMS/vecext-bench-core.so" --m "$M" --ef-construction "$EF_CONSTRUCTION" --threads "$(library_threads)"
 }
 
 ## life-SET          one index with default settings: size, searches, filters, VACUUM of a tenth, inserts

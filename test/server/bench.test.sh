@@ -78,6 +78,11 @@ ok "permissions are measured" run ONLY=policy-in application-c128
 for form in join policy-in; do
 	reports application-c128 "$form, 50 %: recall@10" 0.9
 done
+ok "payload indexes are measured" run payloads
+for system in vecext column "array column"; do
+	reports payloads "keyword: size" 16 "$system"
+done
+reports payloads "nested condition, 24 objects a row, indexes: two nested: size" 16
 ok "targets are measured" run VARIANTS= ONLY= TARGETS='default 0.9 1' recall-c128
 reports recall-c128 "copy, default: hnsw_recall" 0.9
 for measure in recall@{1,10,100} "recall, "{10,1}" % match"; do
@@ -96,6 +101,8 @@ if in_long_run "the scenarios that only combine the commands above"; then
 	reports merge-c128 "compact, table, ef 80: recall@10" 0.9
 	reports memory-c128 "1/16 in memory, ef 40: recall@10" 0.9
 	reports smallest-c128 "compact, table, ef 40: recall@10" 0.9
+	ok "hnswlib is measured without parallel workers" run PEERS=hnswlib search-c128
+	reports search-c128 "ef 40: recall@10" 0.9 hnswlib
 fi
 
 # ---- bench/run: its help and its scenarios agree ----
