@@ -2,6 +2,7 @@
 -- Run with psql in a database with the extension. There are :rows (default 100000), each with
 -- :objects (default 8).
 -- One object in 50 has the colour, and one in 50 the price. Planning is included.
+-- Prints the records of bench/report/records.h.
 \set QUIET on
 \if :{?rows} \else \set rows 100000 \endif
 \if :{?objects} \else \set objects 8 \endif
@@ -13,7 +14,7 @@ CREATE TEMPORARY TABLE bench_products AS
 SELECT jsonb_build_object('o', jsonb_agg(jsonb_build_object('colour', 'c' || floor(random() * 50), 'price', floor(random() * 500)::int))) AS payload
 FROM generate_series(1, :rows) AS i, generate_series(1, :objects) GROUP BY i;
 VACUUM ANALYZE bench_products;
-CREATE TEMPORARY TABLE results (indexes text, index_kib bigint, ms numeric, found bigint);
+CREATE TEMPORARY TABLE results (position serial, indexes text, index_kib bigint, ms numeric, found bigint);
 
 CREATE PROCEDURE pg_temp.measure(what text) LANGUAGE plpgsql AS $$
 DECLARE start timestamptz; best numeric := 'Infinity'; n bigint;
@@ -24,7 +25,10 @@ BEGIN
 			{"key": "colour", "match": {"value": "c7"}}, {"key": "price", "range": {"gte": 100, "lt": 110}}]}}}}'$q$ INTO n;
 		best := least(best, extract(epoch FROM clock_timestamp() - start));
 	END LOOP;
-	INSERT INTO results VALUES (what, pg_indexes_size('bench_products') / 1024, round(best * 1000, 1), n);
+	IF EXISTS (SELECT FROM results AS r WHERE r.found <> n) THEN
+		RAISE 'the indexes "%" change the number of matching rows', what;
+	END IF;
+	INSERT INTO results VALUES (DEFAULT, what, pg_indexes_size('bench_products') / 1024, round(best * 1000, 1), n);
 END $$;
 
 CALL pg_temp.measure('none');
@@ -36,4 +40,6 @@ DROP INDEX bench_colour, bench_price;
 CREATE INDEX ON bench_products USING gin (payload payload_keyword_ops (path = 'o[].colour', nested = 'o'));
 CREATE INDEX ON bench_products USING gin (payload payload_integer_ops (path = 'o[].price', nested = 'o'));
 CALL pg_temp.measure('two nested');
-TABLE results;
+SELECT 'vecext' AS side, format('nested condition, %s objects a row, indexes: %s: %s', :objects, indexes, name) AS measure, value, unit
+FROM results, LATERAL (VALUES (1, 'time', ms, 'ms'), (2, 'size', index_kib, 'KiB')) AS m (place, name, value, unit)
+ORDER BY position, place;
