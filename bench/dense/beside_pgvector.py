@@ -5,6 +5,7 @@ Prints the records of bench/report/records.h. All times are CPU times, so the ma
 
 import argparse
 from collections.abc import Mapping
+from typing import NamedTuple
 
 from arguments import read_arguments
 from matrices import Matrix
@@ -27,18 +28,31 @@ def build(name: str, system: Postgres, options: str, label: str = "") -> None:
     record(name, f"{label}index size", system.megabytes(), "MB")
 
 
-def compare(turns: Turns, systems: Mapping[str, System], wanted: float, label: str = "", one_in: int = 1) -> None:
-    """Times the two settings of each system that lie around the recall."""
-    say(f"{label}searches at recall {wanted}")
-    efs = {name: turns.efs_up_to(system, wanted, one_in)[-2:] for name, system in systems.items()}
-    points = turns.in_turns({(name, Request(ef, one_in=one_in)): systems[name] for name in systems for ef in efs[name]})
-    for name in systems:
-        curve = [points[name, Request(ef, one_in=one_in)] for ef in efs[name]]
-        for ef, point in zip(efs[name], curve, strict=True):
-            record(name, f"{label}ef {ef}: recall@10", point.recall)
-            record(name, f"{label}ef {ef}: CPU per query", point.microseconds, "us")
-        if (cost := cost_at(curve, wanted)) is not None:
-            record(name, f"{label}CPU per query at recall {wanted}", cost, "us")
+class Searches(NamedTuple):
+    systems: Mapping[str, System]
+    recall: float
+    label: str = ""
+    one_in: int = 1
+
+
+def compare(turns: Turns, *groups: Searches) -> None:
+    """Times the two settings of each system that lie around the recall.
+
+    All groups share the same turns, so a change in the machine's speed affects them alike.
+    """
+    curves = []
+    for group in groups:
+        say(f"{group.label}searches at recall {group.recall}")
+        for name, system in group.systems.items():
+            efs = turns.efs_up_to(system, group.recall, group.one_in)[-2:]
+            curves.append((group, name, {ef: (group.label + name, Request(ef, one_in=group.one_in)) for ef in efs}))
+    points = turns.in_turns({key: group.systems[name] for group, name, keys in curves for key in keys.values()})
+    for group, name, keys in curves:
+        for ef, key in keys.items():
+            record(name, f"{group.label}ef {ef}: recall@10", points[key].recall)
+            record(name, f"{group.label}ef {ef}: CPU per query", points[key].microseconds, "us")
+        if (cost := cost_at([points[key] for key in keys.values()], group.recall)) is not None:
+            record(name, f"{group.label}CPU per query at recall {group.recall}", cost, "us")
 
 
 def insert(ours: Postgres, theirs: Postgres, base: Matrix) -> None:
@@ -72,17 +86,16 @@ def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
 
     systems, sessions = {OURS: ours, PGVECTOR: theirs, PAGES: pages}, (ours, theirs, pages, sort)
     turns, fewer = (Turns(base, some, options.rounds, sessions) for some in (queries, queries[:FILTERED_QUERIES]))
-    for wanted in RECALLS:
-        compare(turns, systems, wanted)
-    compare(turns, {name: Unprepared(system) for name, system in systems.items()}, min(RECALLS), "unprepared, ")
+    unprepared = Searches({name: Unprepared(system) for name, system in systems.items()}, min(RECALLS), "unprepared, ")
+    compare(turns, *(Searches(systems, wanted) for wanted in RECALLS), unprepared)
     if "filters" in parts:
         theirs.run("SET hnsw.iterative_scan = relaxed_order")
-        for one_in in ONE_INS:
-            compare(fewer, systems | {SORT: sort}, min(RECALLS), f"{100 // one_in} % match, ", one_in)
+        with_sort = systems | {SORT: sort}
+        compare(fewer, *(Searches(with_sort, min(RECALLS), f"{100 // n} % match, ", n) for n in ONE_INS))
         theirs.run("RESET hnsw.iterative_scan")
     if "small" in parts:
         build(OURS, ours, f"{options.graph}, {SMALL_LAYOUT}", "small layout, ")
-        compare(turns, {OURS: ours, PGVECTOR: theirs}, min(RECALLS), "small layout, ")
+        compare(turns, Searches({OURS: ours, PGVECTOR: theirs}, min(RECALLS), "small layout, "))
     if "inserts" in parts:
         ours.build(f"{options.graph}, pending_limit = {INSERTED_ROWS}")
         ours.run("SELECT hnsw_prewarm('nearest')")

@@ -7,7 +7,7 @@ import argparse
 import time
 
 from arguments import read_arguments
-from beside_pgvector import compare
+from beside_pgvector import Searches, compare
 from matrices import Matrix
 from systems import Postgres, encode
 from turns import RECALLS, Turns
@@ -57,7 +57,7 @@ def search(turns: Turns, systems: dict[str, Postgres], label: str) -> None:
         system.run("VACUUM ANALYZE items")
         system.run("SELECT hnsw_prewarm('nearest')")
     for wanted in RECALLS:
-        compare(turns, systems, wanted, label)
+        compare(turns, Searches(systems, wanted, label))
 
 
 def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
@@ -76,7 +76,7 @@ def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
 
     turns = Turns(base, queries, 3 * options.rounds, list(systems.values()))
     search(turns, systems, "")
-    compare(turns, systems, min(RECALLS), "10 % match, ", 10)
+    compare(turns, Searches(systems, min(RECALLS), "10 % match, ", 10))
     for name, system in systems.items():
         merge(name, system, queries, "first merge")
         system.load(base[:0])

@@ -191,6 +191,8 @@ void run(int argc, char **argv)
 	settings.index_path = options.text("index", "");
 	const Records records(options.text("system", "hnswlib"));
 	options.finish();
+	if (settings.threads == 0)
+		throw std::runtime_error("--threads must be at least 1, not 0");
 	if (truth.queries != queries.rows || base.columns != queries.columns || settings.rounds < 1)
 		throw std::runtime_error("queries, ground truth and base do not belong together, or --rounds is 0");
 
