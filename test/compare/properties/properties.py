@@ -7,6 +7,7 @@ Prints TAP, with one case for each table. The PG* variables name the server; the
 import argparse
 import math
 from collections import Counter
+from collections.abc import Callable
 from dataclasses import dataclass
 from itertools import pairwise
 from pathlib import Path
@@ -168,30 +169,33 @@ def check_table(session: Session, random: Random, table: Table, ways: Counter[st
         ways[check_search(session, random, table)] += 1
 
 
-def run_case(seed: int, number: int, replays: Path, ways: Counter[str]) -> None:
-    """A table ends at its first failure, and the run at a crash."""
-    random = Random(f"{seed}/{number}")
-    table = cases.random_table(random, number)
-    name = f"seed {seed}, table {number}: {table.dims} dimensions, {table.index}"
+def run_case(arguments: argparse.Namespace, number: int, label: str, check: Callable[..., None], *rest: Any) -> None:
+    """Calls check(session, *rest). A table ends at its first failure, and the run at a crash."""
     with psycopg.connect(autocommit=True, prepare_threshold=None) as connection:
         session = Session(connection)
-        if not tap.case(name, check_table, session, random, table, ways):
-            replay = replays / f"seed_{seed}_table_{number}.sql"
+        if not tap.case(f"seed {arguments.seed}, table {number}: {label}", check, session, *rest):
+            replay = arguments.replays / f"seed_{arguments.seed}_table_{number}.sql"
             replay.write_text("".join(f"{step};\n" for step in session.script))
             print(f"# The failure is at the end of: psql -f {replay}", flush=True)
         if connection.broken:
             tap.finish()
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
+def read_arguments(description: str) -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=description)
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--tables", type=int, required=True)
     parser.add_argument("--replays", type=Path, required=True, help="the folder for the SQL of failures")
-    arguments = parser.parse_args()
+    return parser.parse_args()
+
+
+def main() -> None:
+    arguments = read_arguments(__doc__)
     ways: Counter[str] = Counter()
     for number in range(arguments.tables):
-        run_case(arguments.seed, number, arguments.replays, ways)
+        random = Random(f"{arguments.seed}/{number}")
+        table = cases.random_table(random, number)
+        run_case(arguments, number, f"{table.dims} dimensions, {table.index}", check_table, random, table, ways)
     for way in (NODE, PLAIN_SCAN):
         tap.case(f"{ways[way]} of {ways.total()} searches used {way}", tap.same, ways[way] > ways.total() / 10, True)
     tap.finish()

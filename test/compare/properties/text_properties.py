@@ -4,18 +4,15 @@
 Prints TAP, with one case for each table. The PG* variables name the server; the user must be a superuser.
 """
 
-import argparse
 import re
 from collections import Counter
-from pathlib import Path
 from random import Random
 from typing import Any
 
 import cases
-import psycopg
 import tap
 from compare import SEARCHES, SESSION
-from properties import SEARCHES_PER_TABLE, Session, is_finite, none_of, rank
+from properties import SEARCHES_PER_TABLE, Session, is_finite, none_of, rank, read_arguments, run_case
 from text_cases import Table
 
 WAYS = {
@@ -114,24 +111,11 @@ def check_table(session: Session, table: Table, ways: Counter[str]) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--tables", type=int, required=True)
-    parser.add_argument("--replays", type=Path, required=True, help="the folder for the SQL of failures")
-    arguments = parser.parse_args()
+    arguments = read_arguments(__doc__)
     ways: Counter[str] = Counter()
     for number in range(arguments.tables):
         table = Table(Random(f"{arguments.seed}/{number}"), number)
-        with psycopg.connect(autocommit=True, prepare_threshold=None) as connection:
-            session = Session(connection)
-            if not tap.case(
-                f"seed {arguments.seed}, table {number}: {table.opclass}", check_table, session, table, ways
-            ):
-                replay = arguments.replays / f"seed_{arguments.seed}_table_{number}.sql"
-                replay.write_text("".join(f"{step};\n" for step in session.script))
-                print(f"# The failure is at the end of: psql -f {replay}", flush=True)
-            if connection.broken:
-                tap.finish()
+        run_case(arguments, number, table.opclass, check_table, table, ways)
     for way in [*WAYS, *FORMS]:
         tap.case(f"{ways[way]} searches read the index with {way}", tap.same, ways[way] > arguments.tables / 4, True)
     tap.finish()
