@@ -8,7 +8,7 @@ export PYTHONDONTWRITEBYTECODE=1 OPENBLAS_NUM_THREADS=1
 
 # Embeds Debian's package descriptions with all-MiniLM-L6-v2, which comes from Hugging Face.
 embed_texts() {
-	HF_HOME=${HF_HOME:-$test_cache/models} HF_HUB_DISABLE_TELEMETRY=1 ORT_DISABLE_TELEMETRY=1 "$client_dir/bin/python" \
+	PYTHONPATH=$repo HF_HOME=${HF_HOME:-$test_cache/models} HF_HUB_DISABLE_TELEMETRY=1 ORT_DISABLE_TELEMETRY=1 "$client_dir/bin/python" \
 		"$repo/bench/dense/texts.py" --rows 12000 --query-rows 1 --seed 1 --base base.fbin --queries queries.fbin
 }
 
