@@ -4,48 +4,25 @@
 Prints TAP, with one case for each table. The PG* variables name the server; the user must be a superuser.
 """
 
-import argparse
 import math
 from collections import Counter
-from collections.abc import Callable
 from dataclasses import dataclass
 from itertools import pairwise
-from pathlib import Path
 from random import Random
 from typing import Any
 
 import cases
-import psycopg
 import tap
 from cases import Search, Table
 from compare import SESSION
+from driver import SEARCHES_PER_TABLE, Distance, Session, Settings, is_finite, none_of, rank, read_arguments, run_case
 
-SEARCHES_PER_TABLE = 60
 NODE, PLAIN_SCAN, SORT = "Vector Search", "a plain index scan", "a sort"
-Distance = float | None
-Settings = dict[str, str]
 
 
-class Session:
-    """Keeps its statements for a replay."""
-
-    def __init__(self, connection: psycopg.Connection[Any]) -> None:
-        self.connection = connection
-        self.script: list[str] = []
-
-    def run(self, *steps: str) -> list[Any]:
-        for step in steps:
-            self.script.append(step)
-            cursor = self.connection.execute(step.encode())
-        return cursor.fetchall() if cursor.description else []
-
-    def set_local(self, settings: Settings) -> None:
-        if settings:
-            self.run("; ".join(f"SET LOCAL {name} = '{value}'" for name, value in settings.items()))
-
-    def way_of(self, query: str) -> str:
-        plan = "\n".join(line for (line,) in self.run(f"EXPLAIN {query}"))
-        return PLAIN_SCAN if "_v_idx on" in plan else NODE if NODE in plan else SORT
+def way_of(session: Session, query: str) -> str:
+    plan = "\n".join(line for (line,) in session.run(f"EXPLAIN {query}"))
+    return PLAIN_SCAN if "_v_idx on" in plan else NODE if NODE in plan else SORT
 
 
 @dataclass(frozen=True)
@@ -70,22 +47,9 @@ def promises_of(table: Table, way: str, history: list[Settings], has_bound: bool
     return Promises(measured, measured and not relaxed, way == NODE and not has_bound, exact, way == PLAIN_SCAN)
 
 
-def is_finite(distance: Distance) -> bool:
-    return distance is not None and math.isfinite(distance)
-
-
-def rank(distance: Distance) -> tuple[int, float]:
-    """PostgreSQL's order: numbers, NaN, NULL."""
-    return (2, 0) if distance is None else (1, 0) if math.isnan(distance) else (0, distance)
-
-
 def is_close(a: Distance, b: Distance) -> bool:
     (kind, x), (other_kind, y) = rank(a), rank(b)
     return kind == other_kind and math.isclose(x, y, rel_tol=1e-5, abs_tol=1e-5)
-
-
-def none_of(faults: list[Any], what: str) -> None:
-    assert not faults, f"{what}: {len(faults)}, such as {faults[:3]}"
 
 
 def check_nearest(got: list[Distance], right: list[Distance], only_finite: bool) -> None:
@@ -150,7 +114,7 @@ def check_search(session: Session, random: Random, table: Table) -> str:
     session.set_local(history[0])
     if by_cursor := random.random() < 0.4:
         query = f"DECLARE found NO SCROLL CURSOR FOR {query}"  # which may get another plan
-    way, rows = session.way_of(query), session.run(query)
+    way, rows = way_of(session, query), session.run(query)
     if by_cursor:
         rows = read_cursor(session, random, table, history)
     promises = promises_of(table, way, history, bool(bound))
@@ -167,26 +131,6 @@ def check_table(session: Session, random: Random, table: Table, ways: Counter[st
         if random.random() < 0.06:
             session.run(cases.random_change(random, table))
         ways[check_search(session, random, table)] += 1
-
-
-def run_case(arguments: argparse.Namespace, number: int, label: str, check: Callable[..., None], *rest: Any) -> None:
-    """Calls check(session, *rest). A table ends at its first failure, and the run at a crash."""
-    with psycopg.connect(autocommit=True, prepare_threshold=None) as connection:
-        session = Session(connection)
-        if not tap.case(f"seed {arguments.seed}, table {number}: {label}", check, session, *rest):
-            replay = arguments.replays / f"seed_{arguments.seed}_table_{number}.sql"
-            replay.write_text("".join(f"{step};\n" for step in session.script))
-            print(f"# The failure is at the end of: psql -f {replay}", flush=True)
-        if connection.broken:
-            tap.finish()
-
-
-def read_arguments(description: str) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=description)
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--tables", type=int, required=True)
-    parser.add_argument("--replays", type=Path, required=True, help="the folder for the SQL of failures")
-    return parser.parse_args()
 
 
 def main() -> None:

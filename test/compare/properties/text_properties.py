@@ -12,7 +12,7 @@ from typing import Any
 import cases
 import tap
 from compare import SEARCHES, SESSION
-from properties import SEARCHES_PER_TABLE, Session, is_finite, none_of, rank, read_arguments, run_case
+from driver import SEARCHES_PER_TABLE, Session, is_finite, none_of, rank, read_arguments, run_case
 from text_cases import Table
 
 WAYS = {
