@@ -4,13 +4,11 @@ Prints the records of bench/report/records.h. All times are CPU times, so the ma
 """
 
 import argparse
-from collections.abc import Mapping
-from typing import NamedTuple
 
 from arguments import read_arguments
 from matrices import Matrix
-from systems import ONE_INS, Postgres, Request, System, Unprepared, encode
-from turns import RECALLS, Turns, cost_at
+from systems import ONE_INS, Postgres, Unprepared, encode
+from turns import RECALLS, Searches, Turns, compare
 
 from bench.report.records import record, say
 
@@ -26,33 +24,6 @@ def build(name: str, system: Postgres, options: str, label: str = "") -> None:
     system.run("SET max_parallel_maintenance_workers = 0")  # the time of other processes would not be counted
     record(name, f"{label}build CPU", system.build(options), "s")
     record(name, f"{label}index size", system.megabytes(), "MB")
-
-
-class Searches(NamedTuple):
-    systems: Mapping[str, System]
-    recall: float
-    label: str = ""
-    one_in: int = 1
-
-
-def compare(turns: Turns, *groups: Searches) -> None:
-    """Times the two settings of each system that lie around the recall.
-
-    All groups share the same turns, so a change in the machine's speed affects them alike.
-    """
-    curves = []
-    for group in groups:
-        say(f"{group.label}searches at recall {group.recall}")
-        for name, system in group.systems.items():
-            efs = turns.efs_up_to(system, group.recall, group.one_in)[-2:]
-            curves.append((group, name, {ef: (group.label + name, Request(ef, one_in=group.one_in)) for ef in efs}))
-    points = turns.in_turns({key: group.systems[name] for group, name, keys in curves for key in keys.values()})
-    for group, name, keys in curves:
-        for ef, key in keys.items():
-            record(name, f"{group.label}ef {ef}: recall@10", points[key].recall)
-            record(name, f"{group.label}ef {ef}: CPU per query", points[key].microseconds, "us")
-        if (cost := cost_at([points[key] for key in keys.values()], group.recall)) is not None:
-            record(name, f"{group.label}CPU per query at recall {group.recall}", cost, "us")
 
 
 def insert(ours: Postgres, theirs: Postgres, base: Matrix) -> None:

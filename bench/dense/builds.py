@@ -7,10 +7,9 @@ import argparse
 import time
 
 from arguments import read_arguments
-from beside_pgvector import Searches, compare
 from matrices import Matrix
 from systems import Postgres, encode
-from turns import RECALLS, Turns
+from turns import RECALLS, Searches, Turns, compare
 
 from bench.report.records import record, say
 
@@ -56,8 +55,7 @@ def search(turns: Turns, systems: dict[str, Postgres], label: str) -> None:
     for system in systems.values():
         system.run("VACUUM ANALYZE items")
         system.run("SELECT hnsw_prewarm('nearest')")
-    for wanted in RECALLS:
-        compare(turns, Searches(systems, wanted, label))
+    compare(turns, *(Searches(systems, wanted, label) for wanted in RECALLS))
 
 
 def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:

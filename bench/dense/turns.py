@@ -9,6 +9,8 @@ from typing import NamedTuple
 from matrices import Ids, Matrix, exact_neighbours, recall
 from systems import Postgres, Request, System
 
+from bench.report.records import record, say
+
 EFS = (10, 14, 20, 28, 40, 56, 80, 112, 160, 224, 320, 448, 640, 900)
 RECALLS = (0.95, 0.99)
 
@@ -55,3 +57,30 @@ class Turns:
     def efs_up_to(self, system: System, wanted: float, one_in: int = 1) -> Sequence[int]:
         reached = (i for i, ef in enumerate(EFS) if self.point(system, Request(ef, one_in=one_in)).recall >= wanted)
         return EFS[: next(reached, len(EFS)) + 1]
+
+
+class Searches(NamedTuple):
+    systems: Mapping[str, System]
+    recall: float
+    label: str = ""
+    one_in: int = 1
+
+
+def compare(turns: Turns, *groups: Searches) -> None:
+    """Times the two settings of each system that lie around the recall.
+
+    All groups share the same turns, so a change in the machine's speed affects them alike.
+    """
+    curves = []
+    for group in groups:
+        say(f"{group.label}searches at recall {group.recall}")
+        for name, system in group.systems.items():
+            efs = turns.efs_up_to(system, group.recall, group.one_in)[-2:]
+            curves.append((group, name, {ef: (group.label + name, Request(ef, one_in=group.one_in)) for ef in efs}))
+    points = turns.in_turns({key: group.systems[name] for group, name, keys in curves for key in keys.values()})
+    for group, name, keys in curves:
+        for ef, key in keys.items():
+            record(name, f"{group.label}ef {ef}: recall@10", points[key].recall)
+            record(name, f"{group.label}ef {ef}: CPU per query", points[key].microseconds, "us")
+        if (cost := cost_at([points[key] for key in keys.values()], group.recall)) is not None:
+            record(name, f"{group.label}CPU per query at recall {group.recall}", cost, "us")
