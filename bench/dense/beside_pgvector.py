@@ -66,6 +66,7 @@ def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
         theirs.run("RESET hnsw.iterative_scan")
     if "small" in parts:
         build(OURS, ours, f"{options.graph}, {SMALL_LAYOUT}", "small layout, ")
+        ours.run("SELECT hnsw_prewarm('nearest')")
         compare(turns, Searches({OURS: ours, PGVECTOR: theirs}, min(RECALLS), "small layout, "))
     if "inserts" in parts:
         ours.build(f"{options.graph}, pending_limit = {INSERTED_ROWS}")

@@ -1,9 +1,10 @@
-"""Times dense searches. The systems take turns on one core, and each one's best round counts."""
+"""Times dense searches. The systems take turns on one core."""
 
 import math
 import os
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from itertools import pairwise
+from statistics import fmean
 from typing import NamedTuple
 
 from matrices import Ids, Matrix, exact_neighbours, recall
@@ -18,6 +19,14 @@ RECALLS = (0.95, 0.99)
 class Point(NamedTuple):
     recall: float
     microseconds: float
+
+
+def fastest(rounds: Sequence[Point]) -> Point:
+    return min(rounds, key=lambda point: point.microseconds)
+
+
+def mean(rounds: Sequence[Point]) -> Point:
+    return Point(fmean(point.recall for point in rounds), fmean(point.microseconds for point in rounds))
 
 
 def cost_at(curve: Sequence[Point], wanted: float) -> float | None:
@@ -48,11 +57,13 @@ class Turns:
         seconds, found = system.search(self.queries, request)
         return Point(recall(found, self.truths[key]), seconds / len(self.queries) * 1e6)
 
-    def in_turns(self, cells: Mapping[tuple[str, Request], System]) -> dict[tuple[str, Request], Point]:
+    def in_turns(
+        self, cells: Mapping[tuple[str, Request], System], summarize: Callable[[Sequence[Point]], Point] = fastest
+    ) -> dict[tuple[str, Request], Point]:
         self.pin({min(self.cores)})
         rounds = [{key: self.point(system, key[1]) for key, system in cells.items()} for _ in range(self.rounds)]
         self.pin(self.cores)
-        return {key: min((each[key] for each in rounds), key=lambda point: point.microseconds) for key in cells}
+        return {key: summarize([each[key] for each in rounds]) for key in cells}
 
     def efs_up_to(self, system: System, wanted: float, one_in: int = 1) -> Sequence[int]:
         reached = (i for i, ef in enumerate(EFS) if self.point(system, Request(ef, one_in=one_in)).recall >= wanted)
@@ -70,6 +81,7 @@ def compare(turns: Turns, *groups: Searches) -> None:
     """Times the two settings of each system that lie around the recall.
 
     All groups share the same turns, so a change in the machine's speed affects them alike.
+    The mean counts. The best round would favour the faster system, whose short turn can miss every slow moment.
     """
     curves = []
     for group in groups:
@@ -77,7 +89,7 @@ def compare(turns: Turns, *groups: Searches) -> None:
         for name, system in group.systems.items():
             efs = turns.efs_up_to(system, group.recall, group.one_in)[-2:]
             curves.append((group, name, {ef: (group.label + name, Request(ef, one_in=group.one_in)) for ef in efs}))
-    points = turns.in_turns({key: group.systems[name] for group, name, keys in curves for key in keys.values()})
+    points = turns.in_turns({key: group.systems[name] for group, name, keys in curves for key in keys.values()}, mean)
     for group, name, keys in curves:
         for ef, key in keys.items():
             record(name, f"{group.label}ef {ef}: recall@10", points[key].recall)
