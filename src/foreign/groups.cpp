@@ -15,8 +15,6 @@ extern "C" {
 #include "utils/typcache.h"
 }
 
-#include "pg/arena.h"
-
 namespace vecext::foreign {
 
 namespace {

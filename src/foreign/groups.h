@@ -7,6 +7,7 @@
 
 #include "foreign/aggregates.h"
 #include "foreign/local_row.h"
+#include "pg/arena.h"
 
 extern "C" {
 #include "utils/sortsupport.h"
