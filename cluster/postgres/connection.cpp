@@ -21,6 +21,7 @@
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 #include "postgres/statement_span.h"
+#include "postgres/wanted_while.h"
 #include "tracing/trace.h"
 
 namespace vecext::postgres {
@@ -614,6 +615,12 @@ bool Connection::wait_for(short events, Deadline deadline)
 			lost();
 		if (deadline.is_over() || (can_end && *ending_))
 			return false;
+		if (WantedWhile::has_ended()) {
+			if (is_open())
+				send_cancel();
+			connection_.reset();
+			throw Unwanted();
+		}
 		if (interrupted_.exchange(false))
 			send_cancel();
 	}

@@ -14,6 +14,7 @@
 #include "postgres/fail_fast.h"
 #include "postgres/session_wait.h"
 #include "postgres/sql_error.h"
+#include "postgres/wanted_while.h"
 #include "tracing/span.h"
 
 namespace vecext::postgres {
@@ -38,6 +39,16 @@ thread_local const Connection *last_used = nullptr;
 [[noreturn]] void timed_out()
 {
 	throw model::Error(model::ErrorKind::kTimeout, "no connection to PostgreSQL became free in time");
+}
+
+/* Releases the lock meanwhile, since the condition may take others. */
+void leave_if_unwanted(std::unique_lock<std::mutex> &lock)
+{
+	lock.unlock();
+	const bool has_ended = WantedWhile::has_ended();
+	lock.lock();
+	if (has_ended)
+		throw Unwanted();
 }
 
 /* What is not allowed stays as it is. Where Linux's autogroups are on, processes of a
@@ -259,6 +270,8 @@ void Pool::wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline,
 			lock.unlock();
 			scheduling::Permit spare = right->take(deadline.not_after(Clock::now() + kGlance));
 			lock.lock();
+			if (!spare)
+				leave_if_unwanted(lock);
 			if (!spare || !offers_spare())
 				continue;
 			taken->spare = std::move(spare);
@@ -268,6 +281,8 @@ void Pool::wait_for_place(std::unique_lock<std::mutex> &lock, Deadline deadline,
 		const bool wants_seat = place.is_first() && taken_ < settings_.size;
 		const auto look_again = Clock::now() + kGlance;
 		place.wait(lock, std::min({deadline.time, look_again, wants_seat ? seats_.next_overdue() : look_again}));
+		if (Clock::now() >= look_again)
+			leave_if_unwanted(lock);
 	}
 }
 

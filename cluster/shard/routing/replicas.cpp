@@ -7,6 +7,7 @@
 
 #include "postgres/fail_fast.h"
 #include "postgres/sql_error.h"
+#include "postgres/wanted_while.h"
 #include "shard/local_shard.h"
 
 namespace vecext::shard {
@@ -32,6 +33,18 @@ void require_route(const Replicas &replicas, model::Stamp routing)
 		throw Rerouted(replicas.name() + " has left peer " + std::to_string(replicas.self));
 	if (now->routing > routing)
 		throw Rerouted("the points of " + replicas.name_on(replicas.self) + " are being moved");
+}
+
+/* Empty if the condition became false while the read waited for PostgreSQL. */
+std::optional<ReadAnswer> read_while(std::function<bool()> condition, LocalShard &table, const ShardSchema &schema,
+									 const ReadRequest &request, model::Deadline deadline)
+{
+	const postgres::WantedWhile wanted(std::move(condition));
+	try {
+		return table.read(schema, request, deadline);
+	} catch (const postgres::Unwanted &) {
+		return std::nullopt;
+	}
 }
 
 } /* namespace */
@@ -73,10 +86,10 @@ ReadAnswer Replicas::read_here(const ShardSchema &schema, const ReadRequest &req
 		fail_fast.emplace();
 	for (std::optional<model::Deadline> give_up;; std::this_thread::sleep_for(kReadablePollPeriod)) {
 		if (is_readable_here()) {
-			ReadAnswer answer = table->read(schema, request, deadline);
+			auto answer = read_while([this] { return is_readable_here(); }, *table, schema, request, deadline);
 			require_route(*this, routing);
-			if (is_readable_here()) /* otherwise the statement may have seen half of a repair */
-				return answer;
+			if (answer && is_readable_here()) /* otherwise the statement may have seen half of a repair */
+				return *std::move(answer);
 		}
 		require_route(*this, routing);
 		if (!give_up)
@@ -91,8 +104,17 @@ ReadAnswer Replicas::read_as_leader(const ShardSchema &schema, const ReadRequest
 {
 	if (!table)
 		throw NotLeader(name() + " has no table on peer " + std::to_string(self), false);
+	const auto may_lead = [&] {
+		const PlacementPtr now = placement();
+		return now->epoch <= call.epoch || now->leader == self;
+	};
 	ReadAnswer answer;
-	own->read_confirmed(address, call, [&] { answer = table->read(schema, request, call.deadline); });
+	own->read_confirmed(address, call, [&] {
+		auto found = read_while(may_lead, *table, schema, request, call.deadline);
+		if (!found)
+			throw NotLeader(name() + " has a new leader", false);
+		answer = *std::move(found);
+	});
 	return answer;
 }
 

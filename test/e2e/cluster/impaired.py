@@ -2,6 +2,7 @@
 
 import signal
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import tap
@@ -62,6 +63,20 @@ def test_a_leader_whose_postgresql_freezes_is_replaced(shard):
         shard.write(follower, [1], "second")
     finally:
         leader.thaw()
+
+
+@pytest.mark.parametrize("role", [0, 1], ids=["leader", "follower"])
+def test_waiting_reads_fail_over(shard, role):
+    peer = shard.roles()[role]
+    shard.check_values(peer)
+    with ThreadPoolExecutor(30) as pool:  # more than the peer has connections
+        peer.freeze(peer.postgres_pid())
+        try:
+            reads = [pool.submit(shard.check_values, peer, consistency) for consistency in [1, "majority", "all"] * 10]
+            for read in reads:
+                read.result(timeout=10 * REPLICA_TIMEOUT)
+        finally:
+            peer.thaw()
 
 
 def test_deletions_work_while_a_needed_follower_is_over_its_quota(shard):
