@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kWaitForEpoch{200}, kWaitForTakeover{3000}, kHangUpCheckPeriod{100};
 constexpr std::chrono::seconds kLeastTimeForFollowers{1}, kWaitForSuccessor{1};
+constexpr std::chrono::seconds kLookAtLeadership{1};
 
 bool is_fault_of_storage(const model::Error &error)
 {
@@ -194,10 +195,12 @@ Driver::Turn Driver::take_turn(Client &client)
 		if (machine_.has_too_few_members())
 			throw client.error(ErrorKind::kInternal, "it has fewer active replicas than write_consistency_factor");
 		Turn turn;
-		client.unlocked([&] { turn = Turn(turn_, client.deadline.time); });
-		if (!turn || client.deadline.is_over())
+		/* The update ahead may hang in a frozen PostgreSQL, while another replica takes over. */
+		const model::Deadline look_again = client.deadline.not_after(Clock::now() + kLookAtLeadership);
+		client.unlocked([&] { turn = Turn(turn_, look_again.time); });
+		if (client.deadline.is_over())
 			break;
-		if (machine_.leads(client.epoch) && machine_.takes_updates())
+		if (turn && machine_.leads(client.epoch) && machine_.takes_updates())
 			return turn;
 	}
 	return {};

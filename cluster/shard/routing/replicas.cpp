@@ -3,6 +3,7 @@
  */
 #include "shard/routing/replicas.h"
 
+#include <algorithm>
 #include <thread>
 
 #include "postgres/fail_fast.h"
@@ -33,6 +34,14 @@ void require_route(const Replicas &replicas, model::Stamp routing)
 		throw Rerouted(replicas.name() + " has left peer " + std::to_string(replicas.self));
 	if (now->routing > routing)
 		throw Rerouted("the points of " + replicas.name_on(replicas.self) + " are being moved");
+}
+
+bool is_readable_elsewhere(const Replicas &replicas)
+{
+	const PlacementPtr now = replicas.placement();
+	return std::ranges::any_of(now->replicas, [&](const auto &replica) {
+		return replica.first != replicas.self && now->is_readable(replica.first);
+	});
 }
 
 /* Empty if the condition became false while the read waited for PostgreSQL. */
@@ -84,9 +93,12 @@ ReadAnswer Replicas::read_here(const ShardSchema &schema, const ReadRequest &req
 	std::optional<postgres::FailFast> fail_fast;
 	if (patience == Patience::kFailOver)
 		fail_fast.emplace();
+	const auto is_worth_waiting = [this, patience] {
+		return patience == Patience::kWait || is_readable_here() || !is_readable_elsewhere(*this);
+	};
 	for (std::optional<model::Deadline> give_up;; std::this_thread::sleep_for(kReadablePollPeriod)) {
 		if (is_readable_here()) {
-			auto answer = read_while([this] { return is_readable_here(); }, *table, schema, request, deadline);
+			auto answer = read_while(is_worth_waiting, *table, schema, request, deadline);
 			require_route(*this, routing);
 			if (answer && is_readable_here()) /* otherwise the statement may have seen half of a repair */
 				return *std::move(answer);

@@ -1,8 +1,9 @@
 # impaired.py: shards go on while a peer runs but cannot do all of its work.
 
+import contextlib
 import signal
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, as_completed
 
 import pytest
 import tap
@@ -10,6 +11,7 @@ from failover import new_shard
 from peers import open_transaction, send_signal, wait_for_agreement, wait_until
 
 REPLICA_TIMEOUT = 5  # seconds
+PATIENCE = 10 * REPLICA_TIMEOUT
 SETTINGS = {"cluster.replica_timeout_ms": 1000 * REPLICA_TIMEOUT}
 
 
@@ -56,27 +58,56 @@ def test_a_leader_stays_while_its_postgresql_takes_no_new_connections(shard):
     tap.same(shard.events()["takeovers"], 0, "takeovers")
 
 
-def test_a_leader_whose_postgresql_freezes_is_replaced(shard):
-    leader, follower, _ = shard.roles()
-    leader.freeze(leader.postgres_pid())
-    try:
-        shard.write(follower, [1], "second")
-    finally:
-        leader.thaw()
-
-
-@pytest.mark.parametrize("role", [0, 1], ids=["leader", "follower"])
-def test_waiting_reads_fail_over(shard, role):
-    peer = shard.roles()[role]
-    shard.check_values(peer)
-    with ThreadPoolExecutor(30) as pool:  # more than the peer has connections
+@contextlib.contextmanager
+def frozen_postgresql(peer):
+    """Yields a function that starts a call in the background."""
+    with ThreadPoolExecutor(40) as pool:
         peer.freeze(peer.postgres_pid())
         try:
-            reads = [pool.submit(shard.check_values, peer, consistency) for consistency in [1, "majority", "all"] * 10]
-            for read in reads:
-                read.result(timeout=10 * REPLICA_TIMEOUT)
+            yield pool.submit
         finally:
             peer.thaw()
+
+
+def start_reads(start, shard, peer):
+    """Starts more reads than the peer has connections."""
+    return [start(shard.check_values, peer, consistency) for consistency in [1, "majority", "all"] * 10]
+
+
+def test_a_leader_whose_postgresql_freezes_is_replaced(shard):
+    leader, follower, _ = shard.roles()
+    with frozen_postgresql(leader) as start:
+        # The updates keep the values, so each read has one right answer.
+        updates = as_completed([start(shard.write, leader, [i], "first") for i in range(4)], PATIENCE)
+        for call in [*start_reads(start, shard, leader), start(shard.write, follower, [4], "first")]:
+            call.result(PATIENCE)
+        for _ in range(3):  # the fourth may be inside PostgreSQL
+            next(updates).result()
+        shard.write(follower, [5], "second")
+    next(updates).result()
+
+
+@pytest.mark.long
+def test_reads_leave_a_follower_whose_postgresql_freezes(shard):
+    _, follower, _ = shard.roles()
+    with frozen_postgresql(follower) as start:
+        for read in start_reads(start, shard, follower):
+            read.result(PATIENCE)
+
+
+@pytest.mark.long
+def test_a_read_waits_for_a_frozen_postgresql_if_no_other_replica_is_active(shard):
+    leader, *followers = shard.roles()
+    with contextlib.ExitStack() as stack:
+        for follower in followers:
+            stack.enter_context(frozen_postgresql(follower))
+        shard.write(leader, [1], "second")
+        shard.check_values(leader)
+        with frozen_postgresql(leader) as start:
+            read = start(shard.check_values, leader)
+            time.sleep(REPLICA_TIMEOUT + 3)  # nothing must happen, so there is no state to wait for
+            assert not read.done()
+        read.result()
 
 
 def test_deletions_work_while_a_needed_follower_is_over_its_quota(shard):
