@@ -25,12 +25,13 @@ constexpr uint64_t kPlentyBytes = uint64_t{8} << 30;
 constexpr uint64_t kFastestBytesPerMillisecond = 2 << 20;
 constexpr uint64_t kCopiesOfData = 3; /* the table, an index and the log */
 
-/* Index builds, loads of snapshots, and all updates of points except their deletion. */
+/* Index builds, loads of snapshots, and all updates of points except their deletion.
+ * A comment with the table's size can follow its name. */
 constexpr char kCancelGrowth[] =
 	"SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' AND backend_type = 'client backend' "
 	"AND (pid IN (SELECT pid FROM pg_stat_progress_create_index UNION ALL "
 	"SELECT pid FROM pg_stat_progress_copy WHERE command = 'COPY FROM') "
-	"OR query ~ '(INSERT INTO|UPDATE) qdrant_storage[.][a-z0-9_]+ AS t ')";
+	"OR query ~ '(INSERT INTO|UPDATE) qdrant_storage[.][a-z0-9_]+( /[*][^*]*[*]/)? AS t ')";
 
 DiskGuard *the_guard = nullptr;
 

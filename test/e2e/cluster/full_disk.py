@@ -229,6 +229,7 @@ def test_an_update_by_a_filter_does_not_fit(cluster):
     take_space(node, leaving=24 * MB)
     change = {"filter": {}, "payload": {"text": os.urandom(20_000).hex()}}
     refused(node.request("POST", "/collections/large/points/payload?wait=true", change))
+    assert "No space left" not in node.log(), "the update was not cancelled in time"
     reads_and_deletes(node)
     node.delete("/collections/large")
     writes_resume(node)
