@@ -7,6 +7,7 @@
  */
 #pragma once
 
+#include "base/scheduling/waiting_line.h"
 #include "shard/replica/acceptor.h"
 #include "shard/replica/machine.h"
 #include "replication/courier.h"
@@ -100,6 +101,7 @@ private:
 
 	std::mutex mutex_;
 	std::condition_variable changed_;
+	scheduling::WaitingLine line_; /* keeps the order of the updates that wait for turn_ */
 	replica::Machine machine_;
 	replica::Proposal last_proposal_;
 	replica::Time timer_ = replica::Time::max();

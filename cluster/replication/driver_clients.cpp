@@ -115,6 +115,8 @@ public:
 		return true;
 	}
 
+	void wait_in_line(scheduling::WaitingLine::Place &place, replica::Time until) { place.wait(lock_, until); }
+
 	template <class Condition> void await(const Condition &condition)
 	{
 		if (!wait(condition))
@@ -191,13 +193,17 @@ shard::UpdateOutcome Driver::update(const shard::LeaderCall &call, const shard::
 Driver::Turn Driver::take_turn(Client &client)
 {
 	const tracing::Wait wait("earlier updates");
+	scheduling::WaitingLine::Place place(&line_, Clock::now());
 	while (client.wait([this] { return machine_.takes_updates() || machine_.has_too_few_members(); })) {
 		if (machine_.has_too_few_members())
 			throw client.error(ErrorKind::kInternal, "it has fewer active replicas than write_consistency_factor");
 		Turn turn;
 		/* The update ahead may hang in a frozen PostgreSQL, while another replica takes over. */
 		const model::Deadline look_again = client.deadline.not_after(Clock::now() + kLookAtLeadership);
-		client.unlocked([&] { turn = Turn(turn_, look_again.time); });
+		if (place.is_first())
+			client.unlocked([&] { turn = Turn(turn_, look_again.time); });
+		else
+			client.wait_in_line(place, look_again.time);
 		if (client.deadline.is_over())
 			break;
 		if (turn && machine_.leads(client.epoch) && machine_.takes_updates())

@@ -110,6 +110,18 @@ def test_a_read_waits_for_a_frozen_postgresql_if_no_other_replica_is_active(shar
         read.result()
 
 
+@pytest.mark.long
+def test_updates_keep_their_order_through_a_long_wait(shard):
+    leader, *_ = shard.roles()
+    updates = []
+    with ThreadPoolExecutor(5) as pool, open_transaction(leader, f"LOCK {shard.table()}"):
+        for i in range(5):
+            updates.append(pool.submit(shard.attempt, leader, [i], "second"))
+            time.sleep(0.7)  # no state shows that an update has joined the line
+    numbers = [update.result().body["result"]["operation_id"] for update in updates]
+    tap.same(numbers, sorted(numbers), "the numbers of the operations")
+
+
 def test_deletions_work_while_a_needed_follower_is_over_its_quota(shard):
     leader, follower, other = shard.roles()
     leader.patch(f"{shard.path}?timeout=60", {"params": {"write_consistency_factor": 3}})
