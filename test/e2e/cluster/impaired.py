@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor, as_completed
 
 import pytest
 import tap
-from failover import new_shard
+from failover import is_completed, new_shard
 from peers import open_transaction, send_signal, wait_for_agreement, wait_until
 
 REPLICA_TIMEOUT = 5  # seconds
@@ -76,15 +76,21 @@ def start_reads(start, shard, peer):
 
 def test_a_leader_whose_postgresql_freezes_is_replaced(shard):
     leader, follower, _ = shard.roles()
+
+    def mark(peer, point):
+        """Keeps the point's value, so each read has one right answer."""
+        answer = shard.attempt(peer, [point], "first", padding="marked")
+        assert is_completed(answer), answer
+
     with frozen_postgresql(leader) as start:
-        # The updates keep the values, so each read has one right answer.
-        updates = as_completed([start(shard.write, leader, [i], "first") for i in range(4)], PATIENCE)
-        for call in [*start_reads(start, shard, leader), start(shard.write, follower, [4], "first")]:
+        updates = as_completed([start(mark, leader, i) for i in range(4)], PATIENCE)
+        for call in [*start_reads(start, shard, leader), start(mark, follower, 4)]:
             call.result(PATIENCE)
         for _ in range(3):  # the fourth may be inside PostgreSQL
             next(updates).result()
         shard.write(follower, [5], "second")
     next(updates).result()
+    tap.same([shard.row(follower, i, "payload->>'padding'") for i in range(5)], ["marked"] * 5, "the updated rows")
 
 
 @pytest.mark.long
