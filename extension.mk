@@ -5,7 +5,7 @@
 # Relies on src/core/CMakeLists.txt for the core library, which it links whole.
 
 EXTENSION = vecext
-EXTVERSION = 0.4.0
+EXTVERSION = 0.5.0
 MODULE_big = vecext
 
 PG_CONFIG ?= pg_config

@@ -3,5 +3,5 @@ apiVersion: v2
 name: vecext
 description: Qdrant's API from PostgreSQL, as a cluster of vecextd peers
 type: application
-version: 0.4.0
-appVersion: "0.4.0"
+version: 0.5.0
+appVersion: "0.5.0"

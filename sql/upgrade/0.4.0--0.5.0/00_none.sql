@@ -1,0 +1,1 @@
+-- Both versions have the same objects.
