@@ -227,6 +227,15 @@ SELECT is_right(nearest('doc = ANY (ARRAY(SELECT i % 9 FROM generate_series(1, 1
 	'Strategy: exact over bitmap"', 'duplicates count once');
 SELECT is_right(nearest('doc = ANY (my_docs()) AND (owner = 1 OR (me() = 0 AND id = ANY (my_docs())) OR id > 0)'), 200,
 	'by_doc \(actual', 'a guard does not hide an equal list of another condition');
+CREATE FUNCTION my_owners() RETURNS int[] STABLE RETURN ARRAY[me(), 3];
+SELECT is_right(nearest('(me() = 9 OR doc = ANY (my_owners())) AND owner < ANY (my_owners())'), 9, 'by_owner \(actual',
+	'nor the same array under another operator');
+CREATE FUNCTION my_owner() RETURNS int STABLE LANGUAGE plpgsql AS $$ BEGIN
+	ASSERT current_setting('enable_indexscan')::bool AND current_setting('enable_indexonlyscan')::bool;
+	RETURN 7;
+END $$;
+SELECT matches(plan_of(nearest('me() = 0 OR owner = my_owner()'), 7), 'by_owner \(actual',
+	'functions keep their settings while a bitmap is planned');
 SELECT is(lines_of(nearest(format('NOT (%s)', :'listed')), 200), '', 'NOT IN keeps no row if the list has NULL');
 
 -- Partitions.

@@ -39,6 +39,12 @@ is "$(beside "UPDATE t SET kind = 99 WHERE id = 13" "WITH u AS (UPDATE t SET v =
 is "$(beside "UPDATE t SET kind = 3 WHERE id = 1" "SELECT a.id FROM t a WHERE a.kind = 3 AND EXISTS (SELECT 1 FROM t b WHERE b.id = a.id AND b.kind = 3)
 	AND a.id IN (1, 23) ORDER BY a.v <-> '[0,0,1]' LIMIT 1 FOR UPDATE OF a")" "23 " "a row that passes since then is not seen"
 
+for list in 'kind = ANY (kinds)' '(id = 0 OR kind IN (SELECT unnest(kinds)))'; do
+	is "$(beside "UPDATE t SET kind = kind WHERE id < 10" "SELECT id FROM (VALUES ('{6,7}'::int[]), ('{8}')) lists (kinds),
+		LATERAL (SELECT id FROM t WHERE $list ORDER BY v <-> '[0,0,1]' LIMIT 1 FOR UPDATE) nearest")" "6 8 " \
+		"each outer row's list serves its own recheck: $list"
+done
+
 # A cursor reads on while its rows are deleted and vacuumed.
 is "$(psql -XAtq 2>&1 <<-SQL | tr '\n' ' '
 	BEGIN ISOLATION LEVEL REPEATABLE READ;

@@ -90,28 +90,27 @@ bool is_bitmap_of_use(const RelOptInfo *rel)
 	return rel->rows < kManyRows || rel->rows < rel->tuples * kMuch || !knows_values(rel->baserestrictinfo);
 }
 
-BitmapHeapPath *new_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable, Relids outer = nullptr)
+/* The paths are made over copies of the indexes, which know the `added` conditions and can give only bitmaps. Turning
+ * enable_indexscan off instead would also affect the functions that the planner calls for its estimates. */
+BitmapHeapPath *new_bitmap_path(PlannerInfo *root, RelOptInfo *rel, const List *usable, const List *added = NIL,
+								Relids outer = nullptr)
 {
-	List *const paths = rel->pathlist, *const partial_paths = rel->partial_pathlist, *const indexes = rel->indexlist;
-	const bool indexscan = enable_indexscan, indexonlyscan = enable_indexonlyscan;
-	BitmapHeapPath *volatile found = nullptr;
-	PG_TRY();
-	{
-		rel->pathlist = rel->partial_pathlist = NIL;
-		rel->indexlist = usable;
-		enable_indexscan = enable_indexonlyscan = false;
-		create_index_paths(root, rel);
-		found = cheapest_bitmap(rel->pathlist, outer);
+	List *const paths = std::exchange(rel->pathlist, NIL), *const partial = std::exchange(rel->partial_pathlist, NIL);
+	List *const conditions = std::exchange(rel->baserestrictinfo, list_concat_copy(rel->baserestrictinfo, added));
+	List *const indexes = std::exchange(rel->indexlist, NIL);
+	ListCell *cell;
+	foreach (cell, usable) {
+		IndexOptInfo *index = makeNode(IndexOptInfo);
+		*index = *lfirst_node(IndexOptInfo, cell);
+		index->amhasgettuple = index->amcanparallel = false;
+		index->indrestrictinfo = list_concat_copy(index->indrestrictinfo, added);
+		rel->indexlist = lappend(rel->indexlist, index);
 	}
-	PG_FINALLY();
-	{
-		enable_indexscan = indexscan;
-		enable_indexonlyscan = indexonlyscan;
-		rel->pathlist = paths;
-		rel->indexlist = indexes;
-		rel->partial_pathlist = partial_paths;
-	}
-	PG_END_TRY();
+	create_index_paths(root, rel);
+	BitmapHeapPath *found = cheapest_bitmap(std::exchange(rel->pathlist, paths), outer);
+	rel->partial_pathlist = partial;
+	rel->baserestrictinfo = conditions;
+	rel->indexlist = indexes;
 	return found;
 }
 
@@ -123,30 +122,13 @@ BitmapHeapPath *own_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable
 	return known != nullptr ? known : new_bitmap_path(root, rel, usable);
 }
 
-/* The added conditions exist only while the paths are made. */
-BitmapHeapPath *bitmap_path_with(PlannerInfo *root, RelOptInfo *rel, List *usable, const List *added)
-{
-	const auto change_conditions = [&](List *(*change)(const List *, const List *)) {
-		rel->baserestrictinfo = change(rel->baserestrictinfo, added);
-		ListCell *cell;
-		foreach (cell, usable) {
-			IndexOptInfo *index = lfirst_node(IndexOptInfo, cell);
-			index->indrestrictinfo = change(index->indrestrictinfo, added);
-		}
-	};
-	change_conditions(list_concat_copy);
-	BitmapHeapPath *found = new_bitmap_path(root, rel, usable);
-	change_conditions(list_difference_ptr);
-	return found;
-}
-
 /* One has the conditions that always hold. Each condition with a bypass is added to those in a bitmap of its own,
  * because any of them may be bypassed when the plan runs. */
 void add_list_bitmaps(PlannerInfo *root, RelOptInfo *rel, List *usable, FilterPaths *paths)
 {
 	constexpr int kMostBitmaps = 6;
 	const auto add_if_smaller = [&](const List *added, RestrictInfo *bypassable, BitmapHeapPath *rival) {
-		BitmapHeapPath *found = bitmap_path_with(root, rel, usable, added);
+		BitmapHeapPath *found = new_bitmap_path(root, rel, usable, added);
 		if (found == nullptr || (rival != nullptr && bitmap_rows(rel, found) >= bitmap_rows(rel, rival)))
 			return rival;
 		paths->list_bitmaps = lappend(paths->list_bitmaps, found);
@@ -219,7 +201,7 @@ const FilterPaths *with_join_bitmap(PlannerInfo *root, RelOptInfo *rel, const Re
 {
 	constexpr double kMostShare = 0.2;
 	BitmapHeapPath *joined =
-		enable_bitmapscan ? new_bitmap_path(root, rel, bitmap_indexes(root, rel, served), outer) : nullptr;
+		enable_bitmapscan ? new_bitmap_path(root, rel, bitmap_indexes(root, rel, served), NIL, outer) : nullptr;
 	joined = joined != nullptr ? by_one_joined_index(root, joined) : nullptr;
 	if (joined == nullptr ||
 		bitmap_rows(rel, joined) > kMostShare * (own->bitmap != nullptr ? bitmap_rows(rel, own->bitmap) : rel->tuples))
@@ -230,20 +212,29 @@ const FilterPaths *with_join_bitmap(PlannerInfo *root, RelOptInfo *rel, const Re
 	return paths;
 }
 
-List *indexes_of_path(const Path *path)
+List *index_scans_of_path(Path *path)
 {
 	if (IsA(path, IndexPath))
-		return list_make1(reinterpret_cast<const IndexPath *>(path)->indexinfo);
+		return list_make1(path);
 	if (IsA(path, BitmapHeapPath))
-		return indexes_of_path(reinterpret_cast<const BitmapHeapPath *>(path)->bitmapqual);
+		return index_scans_of_path(castNode(BitmapHeapPath, path)->bitmapqual);
 	if (!IsA(path, BitmapAndPath) && !IsA(path, BitmapOrPath))
 		return NIL;
-	const List *parts = IsA(path, BitmapAndPath) ? reinterpret_cast<const BitmapAndPath *>(path)->bitmapquals
-												 : reinterpret_cast<const BitmapOrPath *>(path)->bitmapquals;
-	List *indexes = NIL;
+	const List *parts = IsA(path, BitmapAndPath) ? castNode(BitmapAndPath, path)->bitmapquals
+												 : castNode(BitmapOrPath, path)->bitmapquals;
+	List *scans = NIL;
 	ListCell *cell;
 	foreach (cell, parts)
-		indexes = list_concat(indexes, indexes_of_path(static_cast<const Path *>(lfirst(cell))));
+		scans = list_concat(scans, index_scans_of_path(static_cast<Path *>(lfirst(cell))));
+	return scans;
+}
+
+List *indexes_of_path(const Path *path)
+{
+	List *indexes = NIL;
+	ListCell *cell;
+	foreach (cell, index_scans_of_path(const_cast<Path *>(path)))
+		indexes = lappend(indexes, lfirst_node(IndexPath, cell)->indexinfo);
 	return indexes;
 }
 

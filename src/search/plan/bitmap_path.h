@@ -2,7 +2,7 @@
  * bitmap_path.h: where Vector Search gets its bitmap of matching rows from.
  *
  * The bitmap is the planner's own. PostgreSQL is asked once more for the paths over the
- * relation's indexes, with plain index scans discouraged, and the cheapest BitmapHeapPath
+ * relation's indexes, without plain index scans, and the cheapest BitmapHeapPath
  * is taken. So any index serves that PostgreSQL can make a bitmap with, and PostgreSQL's
  * rules apply on which quals may be tested before others (leakproof functions, security
  * levels). Such a bitmap may leave conditions out: the node tests these on the rows, and
@@ -33,7 +33,8 @@ const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const Restri
 const FilterPaths *with_join_bitmap(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, Relids outer,
 									const FilterPaths *own);
 
-/* The IndexOptInfos that an index scan or a bitmap scan reads. */
+/* The IndexPaths of an index scan or a bitmap scan, from left to right, and their IndexOptInfos. */
+List *index_scans_of_path(Path *path);
 List *indexes_of_path(const Path *path);
 
 /* Rows that the bitmap is expected to have; -1 for null. */

@@ -178,6 +178,8 @@ RestrictInfo *join_key_condition(PlannerInfo *root, const RelOptInfo *rel)
 		return nullptr;
 	RestrictInfo *condition = make_simple_restrictinfo(root, &keys->xpr);
 	condition->norm_selec = join.share;
+	condition->security_level = root->qual_security_level; /* as the join that it stands for */
+	condition->leakproof = true;
 	return condition;
 }
 

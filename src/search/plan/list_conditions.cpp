@@ -16,8 +16,8 @@ extern "C" {
 }
 
 #include "candidates/source.h"
+#include "search/plan/condition_order.h"
 #include "search/plan/list_lookups.h"
-#include "search/plan/volatile_conditions.h"
 #include "search/run/key_list.h"
 #include "search/run/list_filter.h"
 

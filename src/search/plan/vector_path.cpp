@@ -19,6 +19,7 @@ extern "C" {
 
 #include "pg/settings.h"
 #include "search/plan/bitmap_path.h"
+#include "search/plan/condition_order.h"
 #include "search/plan/count_path.h"
 #include "search/plan/id_conditions.h"
 #include "search/plan/join_keys.h"
@@ -30,7 +31,6 @@ extern "C" {
 #include "search/plan/shared_conditions.h"
 #include "search/plan/vector_cost.h"
 #include "search/plan/vector_plan.h"
-#include "search/plan/volatile_conditions.h"
 
 namespace vecext::search {
 

@@ -2,6 +2,7 @@
  * vector_plan.cpp: see vector_plan.h.
  */
 #include <algorithm>
+#include <utility>
 
 #include "search/plan/vector_plan.h"
 
@@ -16,12 +17,12 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
+#include "search/plan/condition_order.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/list_conditions.h"
 #include "search/plan/query_level.h"
 #include "search/plan/rows_wanted.h"
 #include "search/run/vector_scan.h"
-#include "search/plan/volatile_conditions.h"
 
 namespace vecext::search {
 
@@ -125,6 +126,17 @@ double matches_of(PlannerInfo *root, const SearchGoal &goal, List *tested)
 									: matching_candidates(root, rel, goal, tested);
 }
 
+/* Constant conditions have a node of their own above the scan. */
+List *conditions_on_rows(const List *clauses)
+{
+	List *conditions = NIL;
+	ListCell *cell;
+	foreach (cell, clauses)
+		if (!lfirst_node(RestrictInfo, cell)->pseudoconstant)
+			conditions = lappend(conditions, lfirst(cell));
+	return conditions;
+}
+
 /* The conditions on rows, with their lists rewritten. */
 struct PlanQuals {
 	List *quals = NIL;
@@ -135,10 +147,8 @@ PlanQuals quals_of(const FilterPaths &paths, const List *clauses)
 {
 	PlanQuals plan;
 	ListCell *cell;
-	foreach (cell, clauses) {
+	foreach (cell, conditions_on_rows(clauses)) {
 		const RestrictInfo *info = lfirst_node(RestrictInfo, cell);
-		if (info->pseudoconstant)
-			continue;
 		const ListCondition *rewritten = find_list_condition(paths.lists, info);
 		plan.quals = lappend(plan.quals, rewritten != nullptr ? rewritten->clause : info->clause);
 		plan.terms = lappend(plan.terms, rewritten != nullptr ? rewritten->terms : NIL);
@@ -209,35 +219,33 @@ const Plan *bitmap_scan_at(const ListCell *custom_plan)
 	return plan;
 }
 
-/* A bitmap knows nothing of join clauses. */
+/* A bitmap knows nothing of join clauses. Its plan has parameters for lateral references, so these never look equal. */
 bool is_left_by_a_bitmap(const RelOptInfo *rel, const RestrictInfo *info, const List *custom_plans)
 {
 	ListCell *cell;
 	foreach (cell, custom_plans)
-		if (list_member(bitmap_scan_at(cell)->qual, info->clause) || !list_member_ptr(rel->baserestrictinfo, info))
+		if (list_member(bitmap_scan_at(cell)->qual, info->clause) || !list_member_ptr(rel->baserestrictinfo, info) ||
+			rel->lateral_relids != nullptr)
 			return true;
 	return false;
 }
 
 /* For each qual of the plan, the kTest bits. */
-List *tests_of(const SearchGoal &goal, const List *clauses, const List *volatiles, const List *custom_plans)
+List *tests_of(const SearchGoal &goal, const List *clauses, const ConditionOrder &order, const List *custom_plans)
 {
 	IndexOptInfo *index = goal.form.index;
 	List *tests = NIL;
 	ListCell *cell;
 	foreach (cell, clauses) {
 		RestrictInfo *info = lfirst_node(RestrictInfo, cell);
-		if (info->pseudoconstant)
-			continue;
 		int test = kTestOnTable;
-		/* Testing a bound on each candidate would measure them all. */
-		if (info == goal.condition && is_approximate_inverted(index))
+		if (info == order.on_result)
 			test |= kTestOnResult;
-		else if (!is_true_of_index(index, info) && info != goal.overlap)
+		if (list_member_ptr(order.on_candidates, info) && !is_true_of_index(index, info) && info != goal.overlap)
 			test |= kTestOnIndex;
 		if (is_left_by_a_bitmap(index->rel, info, custom_plans))
 			test |= kTestOnBitmap;
-		tests = lappend_int(tests, list_member_ptr(volatiles, info) ? kTestOnce : test);
+		tests = lappend_int(tests, list_member_ptr(order.once, info) ? kTestOnce : test);
 	}
 	return tests;
 }
@@ -257,7 +265,60 @@ List *bypassable_quals(const FilterPaths &paths, const List *quals)
 	return positions;
 }
 
-/* As vector_scan.h lists them, but for the terms. */
+/* Adds the leaves of a tree of AND and OR, from left to right. */
+List *add_terms(List *terms, void *condition)
+{
+	check_stack_depth();
+	ListCell *cell;
+	foreach (cell, branches_of(condition))
+		terms = add_terms(terms, lfirst(cell));
+	return branches_of(condition) == NIL ? lappend(terms, condition) : terms;
+}
+
+/* The term is known by its address, because an equal one may have other guards. PostgreSQL 18 makes one index clause of
+ * several comparisons below OR, which all have the same guards. */
+int term_of(const IndexClause *clause, const List *terms)
+{
+	void *source = clause->rinfo->clause;
+	if (is_orclause(source) && IsA(linitial(branches_of(source)), OpExpr))
+		source = linitial(branches_of(source));
+	int found = kNoTerm;
+	ListCell *cell;
+	foreach (cell, terms)
+		if (lfirst(cell) == source && std::exchange(found, foreach_current_index(cell)) != kNoTerm)
+			return kNoTerm;
+	return found;
+}
+
+/* VectorScanPlan::key_terms. */
+List *key_terms_of(const PlanQuals &plan, const List *bitmaps)
+{
+	List *terms = NIL, *scans = NIL, *numbers = NIL;
+	ListCell *cell, *own;
+	forboth(cell, plan.quals, own, plan.terms)
+	{
+		if (lfirst(own) != NIL)
+			terms = add_terms(terms, lfirst(cell));
+	}
+	foreach (cell, terms != NIL ? bitmaps : NIL)
+		scans = list_concat(scans, index_scans_of_path(static_cast<Path *>(lfirst(cell))));
+	foreach (cell, scans)
+		foreach (own, lfirst_node(IndexPath, cell)->indexclauses) {
+			const IndexClause *clause = lfirst_node(IndexClause, own);
+			for (int i = 0; i < list_length(clause->indexquals); i++)
+				numbers = lappend_int(numbers, term_of(clause, terms));
+		}
+	return numbers;
+}
+
+/* Only a statement that locks or changes rows can test them again. */
+List *quals_for_recheck(const PlannerInfo *root, List *clauses)
+{
+	const bool may_recheck = root->rowMarks != NIL || root->parse->commandType != CMD_SELECT;
+	return may_recheck ? extract_actual_clauses(clauses, false) : NIL;
+}
+
+/* As vector_scan.h lists them, but for the terms and the quals for a recheck. */
 List *expressions_of(PlannerInfo *root, const SearchGoal &goal)
 {
 	List *const fixed = list_make5(goal.form.query, goal.form.distance, goal.ranged ? goal.range.bound : nullptr,
@@ -270,10 +331,14 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 {
 	const SearchGoal &goal = *static_cast<const SearchGoal *>(linitial(path->custom_private));
 	const FilterPaths &filter = *static_cast<const FilterPaths *>(lthird(path->custom_private));
+	List *const recheck = quals_for_recheck(root, clauses);
 	clauses = list_concat_copy(clauses, filter.implied);
-	const List *volatiles = volatile_conditions(root, clauses);
-	List *const tested = list_difference_ptr(clauses, volatiles);
-	const PlanQuals quals = quals_of(filter, clauses);
+	const List *on_rows = conditions_on_rows(clauses);
+	/* Testing a bound on each candidate of an inverted index would measure them all. */
+	const ConditionOrder order =
+		order_conditions(root, on_rows, is_approximate_inverted(goal.form.index) ? goal.condition : nullptr);
+	List *const tested = list_difference_ptr(clauses, order.once);
+	const PlanQuals quals = quals_of(filter, on_rows);
 	CustomScan *scan = makeNode(CustomScan);
 	scan->scan.plan.targetlist = tlist;
 	scan->scan.plan.qual = quals.quals;
@@ -282,6 +347,7 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 	scan->methods = &vector_scan_methods;
 	scan->custom_exprs =
 		list_insert_nth(list_copy(lsecond_node(List, path->custom_private)), kTermsExpression, quals.terms);
+	scan->custom_exprs = list_insert_nth(scan->custom_exprs, kRecheckExpression, recheck);
 	scan->custom_private = encode_plan({
 		.index = goal.form.index->indexoid,
 		.inverted = !is_hnsw(goal.form.index),
@@ -292,8 +358,9 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 		.estimates = estimates_of(root, goal, filter, tested),
 		.matches_without_lists = filter.lists != NIL ? matches_of(root, goal, without_lists(filter.lists, tested)) : 0,
 		.spec = spec_of(root, rel, goal),
-		.tests = tests_of(goal, clauses, volatiles, custom_plans),
+		.tests = tests_of(goal, on_rows, order, custom_plans),
 		.bypassable = bypassable_quals(filter, quals.quals),
+		.key_terms = key_terms_of(quals, path->custom_paths),
 	});
 	ListCell *cell;
 	foreach (cell, custom_plans) /* only what makes the bitmap */

@@ -26,16 +26,22 @@ struct FilterNode {
 	std::optional<bool> fixed; /* the result of a fixed term, until a rescan */
 	KeyList *keys;
 	FilterNode *parent; /* null for a qual */
-	bool shares_list;   /* a later term has an equal list */
-	bool withheld_keys; /* from a bitmap, since the last rescan */
 };
 
 namespace {
 
-/* A value that an index scan compares with. */
-struct SingleKey {
+/* An index scan of a bitmap. */
+struct TiedScan {
+	const PlanState *node;
+	List *terms;        /* for each of its index conditions, a FilterNode or null */
+	bool withheld_keys; /* since the last rescan */
+};
+
+/* A value that such a scan computes when it starts. */
+struct TiedKey {
+	TiedScan *scan;
+	KeyList *list; /* if not null, it replaces `value` */
 	ExprState *value;
-	List *terms; /* all FilterNodes that have it */
 };
 
 TermPlan decode_term(const List *term)
@@ -99,7 +105,7 @@ double share_of_node(FilterNode &node, ExprContext *context)
 /* Whether a fixed term ends every test before it comes to this node. */
 bool is_guarded(const FilterNode &node, ExprContext *context)
 {
-	if (node.parent == nullptr || node.shares_list)
+	if (node.parent == nullptr)
 		return false;
 	check_stack_depth();
 	if (is_guarded(*node.parent, context))
@@ -117,29 +123,22 @@ Datum evaluate_node(ExprState *state, ExprContext *context, bool *is_null)
 	return BoolGetDatum(passes_node(*static_cast<FilterNode *>(state->evalfunc_private), context));
 }
 
-/* A guarded list lets no row pass, and fetching it might fail. */
-Datum evaluate_keys(ExprState *state, ExprContext *context, bool *is_null)
+bool answers_guarded_term(const TiedScan &scan, ExprContext *context)
 {
-	FilterNode &node = *static_cast<FilterNode *>(state->evalfunc_private);
-	*is_null = node.withheld_keys = is_guarded(node, context);
-	return *is_null ? 0 : node.keys->array();
-}
-
-/* The same holds for a value that only guarded terms have, as in `$1 <> '' AND id = $1::int`. */
-Datum evaluate_single_key(ExprState *state, ExprContext *context, bool *is_null)
-{
-	const SingleKey &key = *static_cast<SingleKey *>(state->evalfunc_private);
 	ListCell *cell;
-	foreach (cell, key.terms)
-		if (!is_guarded(filter_node_at(cell), context))
-			return ExecEvalExpr(key.value, context, is_null);
-	*is_null = filter_node_at(list_head(key.terms)).withheld_keys = true;
-	return 0;
+	foreach (cell, scan.terms)
+		if (lfirst(cell) != nullptr && is_guarded(filter_node_at(cell), context))
+			return true;
+	return false;
 }
 
-bool has_part(Node *node, void *part)
+Datum evaluate_key(ExprState *state, ExprContext *context, bool *is_null)
 {
-	return node != nullptr && (equal(node, part) || pg::walk_expression(node, has_part, part));
+	const TiedKey &key = *static_cast<TiedKey *>(state->evalfunc_private);
+	*is_null = key.scan->withheld_keys = answers_guarded_term(*key.scan, context);
+	if (*is_null)
+		return 0;
+	return key.list != nullptr ? key.list->array() : ExecEvalExpr(key.value, context, is_null);
 }
 
 ExprState *as_expression(ExprStateEvalFunc evaluate, void *subject)
@@ -155,6 +154,45 @@ std::span<PlanState *> parts_of_bitmap(PlanState *bitmap)
 	if (IsA(bitmap, BitmapAndState))
 		return std::span(castNode(BitmapAndState, bitmap)->bitmapplans, castNode(BitmapAndState, bitmap)->nplans);
 	return std::span(castNode(BitmapOrState, bitmap)->bitmapplans, castNode(BitmapOrState, bitmap)->nplans);
+}
+
+void replace_keys(BitmapIndexScanState *node, TiedScan *scan)
+{
+	const auto replace = [&](ExprState *&value, const ScanKeyData *key, bool is_array) {
+		const auto *term =
+			is_array ? static_cast<FilterNode *>(list_nth(scan->terms, key - node->biss_ScanKeys)) : nullptr;
+		KeyList *list = term != nullptr ? term->keys : nullptr;
+		value = as_expression(evaluate_key, candidates::create<TiedKey>(TiedKey{scan, list, value}));
+		/* EXPLAIN would count a parallel worker's subplan once for each node that has it. */
+		ListCell *cell;
+		foreach (cell, node->ss.ps.subPlan)
+			if (list != nullptr && list->comes_from(&lfirst_node(SubPlanState, cell)->subplan->xpr))
+				node->ss.ps.subPlan = foreach_delete_current(node->ss.ps.subPlan, cell);
+	};
+	for (IndexRuntimeKeyInfo &key : std::span(node->biss_RuntimeKeys, node->biss_NumRuntimeKeys))
+		replace(key.key_expr, key.scan_key, key.scan_key->sk_flags & SK_SEARCHARRAY);
+	for (IndexArrayKeyInfo &key : std::span(node->biss_ArrayKeys, node->biss_NumArrayKeys))
+		replace(key.array_expr, key.scan_key, true);
+}
+
+const List *terms_of_scan(const List *scans, const PlanState *node)
+{
+	ListCell *cell;
+	foreach (cell, scans)
+		if (const auto *scan = static_cast<const TiedScan *>(lfirst(cell)); scan->node == node)
+			return scan->terms;
+	return NIL;
+}
+
+/* Replaces the planner's guess for an index condition that has a list. */
+void correct_size(FilterNode &term, ExprContext *context, double rows, BitmapSize *size)
+{
+	if (is_guarded(term, context)) {
+		size->members = 0;
+		return;
+	}
+	size->members *= share_of_node(term, context) / std::max(term.term.share, 1 / rows);
+	size->keys += term.keys->length() / rows;
 }
 
 } /* namespace */
@@ -199,14 +237,10 @@ FilterNode *ListFilter::compile(Expr *condition, const List *terms, int *next)
 		return node;
 	node->term = decode_term(list_nth_node(List, terms, (*next)++));
 	node->is_fixed = node->term.kind == TermPlan::Kind::kFixed;
-	if (node->term.kind == TermPlan::Kind::kList) {
-		const auto *any = castNode(ScalarArrayOpExpr, condition);
-		if (FilterNode *earlier = term_with(static_cast<Expr *>(lsecond(any->args))))
-			earlier->shares_list = true;
-		node->keys = candidates::create<KeyList>(any, node->term.lookup, scan_);
-	} else {
+	if (node->term.kind == TermPlan::Kind::kList)
+		node->keys = candidates::create<KeyList>(castNode(ScalarArrayOpExpr, condition), node->term.lookup, scan_);
+	else
 		node->test = ExecInitQual(list_make1(condition), scan_);
-	}
 	terms_ = lappend(terms_, node);
 	return node;
 }
@@ -230,65 +264,46 @@ ExprState *ListFilter::prepare(List *quals) const
 	return state;
 }
 
-FilterNode *ListFilter::term_with(Expr *list) const
+void ListFilter::supply_keys(const List *bitmaps, const List *key_terms)
 {
+	if (key_terms == NIL)
+		return;
+	int next = 0;
 	ListCell *cell;
-	foreach (cell, terms_)
-		if (FilterNode &term = filter_node_at(cell); term.keys != nullptr && term.keys->comes_from(list))
-			return &term;
-	return nullptr;
+	foreach (cell, bitmaps)
+		tie_scans(static_cast<PlanState *>(lfirst(cell)), key_terms, &next);
+	Assert(next == list_length(key_terms));
 }
 
-ExprState *ListFilter::with_guards(ExprState *key) const
-{
-	ListCell *cell;
-	foreach (cell, scan_->plan->qual)
-		if (node_for(quals_, lfirst(cell)) == nullptr && has_part(static_cast<Node *>(lfirst(cell)), key->expr))
-			return key;
-	List *terms = NIL;
-	foreach (cell, terms_)
-		if (has_part(reinterpret_cast<Node *>(filter_node_at(cell).condition), key->expr))
-			terms = lappend(terms, lfirst(cell));
-	return terms == NIL ? key
-						: as_expression(evaluate_single_key, candidates::create<SingleKey>(SingleKey{key, terms}));
-}
-
-/* Other operators may take the same array as a whole, with its NULLs and duplicates. */
-void ListFilter::supply_keys(PlanState *bitmap) const
+void ListFilter::tie_scans(PlanState *bitmap, const List *key_terms, int *next)
 {
 	if (!IsA(bitmap, BitmapIndexScanState)) {
 		check_stack_depth();
 		for (PlanState *part : parts_of_bitmap(bitmap))
-			supply_keys(part);
+			tie_scans(part, key_terms, next);
 		return;
 	}
-	const auto supply = [this](ExprState *&key, bool is_list) {
-		FilterNode *term = is_list ? term_with(key->expr) : nullptr;
-		key = term != nullptr ? as_expression(evaluate_keys, term) : with_guards(key);
-	};
-	const auto *scan = castNode(BitmapIndexScanState, bitmap);
-	for (IndexRuntimeKeyInfo &key : std::span(scan->biss_RuntimeKeys, scan->biss_NumRuntimeKeys))
-		supply(key.key_expr, key.scan_key->sk_flags & SK_SEARCHARRAY);
-	for (IndexArrayKeyInfo &key : std::span(scan->biss_ArrayKeys, scan->biss_NumArrayKeys))
-		supply(key.array_expr, true);
-	/* EXPLAIN would count a parallel worker's subplan once for each node that has it. */
-	ListCell *cell;
-	foreach (cell, bitmap->subPlan)
-		if (term_with(&lfirst_node(SubPlanState, cell)->subplan->xpr) != nullptr)
-			bitmap->subPlan = foreach_delete_current(bitmap->subPlan, cell);
+	auto *scan = candidates::create<TiedScan>(TiedScan{bitmap, NIL, false});
+	for (int i = 0; i < list_length(castNode(BitmapIndexScan, bitmap->plan)->indexqual); i++) {
+		const int term = list_nth_int(key_terms, (*next)++);
+		scan->terms = lappend(scan->terms, term != kNoTerm ? list_nth(terms_, term) : nullptr);
+	}
+	replace_keys(castNode(BitmapIndexScanState, bitmap), scan);
+	scans_ = lappend(scans_, scan);
 }
 
 bool ListFilter::rescan() const
 {
-	bool withheld_keys = false;
 	ListCell *cell;
 	foreach (cell, terms_) {
 		FilterNode &term = filter_node_at(cell);
 		term.fixed.reset();
 		if (term.keys != nullptr)
 			term.keys->forget_if_changed(scan_->chgParam);
-		withheld_keys |= std::exchange(term.withheld_keys, false);
 	}
+	bool withheld_keys = false;
+	foreach (cell, scans_)
+		withheld_keys |= std::exchange(static_cast<TiedScan *>(lfirst(cell))->withheld_keys, false);
 	return withheld_keys;
 }
 
@@ -304,8 +319,9 @@ BitmapSize ListFilter::size_of(PlanState *bitmap, double rows) const
 	if (IsA(bitmap, BitmapIndexScanState)) {
 		BitmapSize size = {bitmap->plan->plan_rows / rows, 0, 0};
 		ListCell *cell;
-		foreach (cell, castNode(BitmapIndexScan, bitmap->plan)->indexqualorig)
-			correct_size(static_cast<Node *>(lfirst(cell)), rows, &size);
+		foreach (cell, terms_of_scan(scans_, bitmap))
+			if (lfirst(cell) != nullptr && filter_node_at(cell).keys != nullptr)
+				correct_size(filter_node_at(cell), scan_->ps_ExprContext, rows, &size);
 		size.members = size.entries = std::min(size.members, 1.0);
 		return size;
 	}
@@ -319,23 +335,6 @@ BitmapSize ListFilter::size_of(PlanState *bitmap, double rows) const
 		all.keys += size.keys;
 	}
 	return all;
-}
-
-/* Replaces the planner's guess for an index condition that has a list. */
-void ListFilter::correct_size(Node *condition, double rows, BitmapSize *size) const
-{
-	if (!IsA(condition, ScalarArrayOpExpr))
-		return;
-	FilterNode *node = term_with(static_cast<Expr *>(lsecond(castNode(ScalarArrayOpExpr, condition)->args)));
-	if (node == nullptr)
-		return;
-	ExprContext *context = scan_->ps_ExprContext;
-	if (is_guarded(*node, context)) {
-		size->members = 0;
-		return;
-	}
-	size->members *= share_of_node(*node, context) / std::max(node->term.share, 1 / rows);
-	size->keys += node->keys->length() / rows;
 }
 
 bool ListFilter::is_bypassed(int qual) const

@@ -5,6 +5,10 @@
  * as false. Terms and quals are tested in the plan's order, which keeps the security levels.
  *
  * The lengths of the lists replace the planner's guesses, and the plans for bitmaps take their keys from the lists.
+ *
+ * A term is *guarded* if an earlier fixed term decides the AND or OR above it. Its keys must not be computed then, as
+ * in `$1 <> '' AND id = $1::int`. An index scan that the planner made from that term finds nothing instead. That loses
+ * no row: either the AND is false, or the OR is bypassed and its bitmap is not used.
  */
 #pragma once
 
@@ -37,6 +41,8 @@ struct BitmapSize {
 	double keys;    /* of lists, that they look up */
 };
 
+constexpr int kNoTerm = -1;
+
 struct FilterNode;
 
 /* All zeros at first. It lives in the executor's memory. */
@@ -47,8 +53,10 @@ public:
 	bool is_empty() const { return quals_ == NIL; }
 	/* As ExecInitQual(), for some of the plan's quals. */
 	ExprState *prepare(List *quals) const;
-	/* Makes the index scans of a bitmap's plan take the keys that were fetched, and skip the keys of guarded terms. */
-	void supply_keys(PlanState *bitmap) const;
+	/* Makes the index scans of the bitmaps take the keys that were fetched, and skip the keys of guarded terms. For
+	 * each of their index conditions from left to right, `key_terms` has the position of its source among the terms of
+	 * all quals, or kNoTerm. */
+	void supply_keys(const List *bitmaps, const List *key_terms);
 	/* True if a bitmap has left out keys because of a fixed term. That term may have changed. */
 	bool rescan() const;
 
@@ -64,12 +72,11 @@ public:
 
 private:
 	FilterNode *compile(Expr *condition, const List *terms, int *next);
-	FilterNode *term_with(Expr *list) const;
-	ExprState *with_guards(ExprState *key) const;
-	void correct_size(Node *condition, double rows, BitmapSize *size) const;
+	void tie_scans(PlanState *bitmap, const List *key_terms, int *next);
 
 	PlanState *scan_;
 	List *quals_, *terms_; /* of FilterNodes */
+	List *scans_;          /* of TiedScans */
 };
 
 } /* namespace vecext::search */

@@ -1,9 +1,8 @@
 /*
  * vector_scan.cpp: see vector_scan.h. The search itself is in filtered_search.h.
  *
- * Quals run in the order that the planner gave them (order_qual_clauses(), by
- * security level first), so that a leaky one sees no row that a security barrier
- * keeps from it.
+ * Quals run in the order that the planner gave them (plan/condition_order.h), so
+ * that a leaky one sees no row that a security barrier keeps from it.
  *
  * A query that returns the distance need not compute it from the row again, which
  * would fetch a long vector from the table's TOAST: the projection takes it from a
@@ -30,7 +29,6 @@ extern "C" {
 #include "inverted/pages/options.h"
 #include "pg/arena.h"
 #include "search/run/explain_lines.h"
-#include "search/run/list_filter.h"
 #include "search/run/plan_numbers.h"
 #include "search/run/volatile_quals.h"
 
@@ -53,6 +51,7 @@ struct VectorScanState {
 	ListFilter lists;
 	std::span<PlanBitmap> spare_bitmaps; /* of the custom_plans and an empty one, those that the search does not use */
 	VolatileQuals volatiles;
+	ExprState *recheck;       /* null unless the node runs for EvalPlanQual */
 	uint64 rejected_reported; /* of stats.rows_rejected, to the instrumentation */
 	MergedScan merged;
 	ExprState *sort_key;                  /* of that merge, from `measured`; null until it is needed */
@@ -99,6 +98,8 @@ void init_quals(VectorScanState *scan)
 	search->plan.rest = have_subplans ? search->plan.quals : scan->lists.prepare(quals_with(scan, kTestOnBitmap));
 	search->plan.on_result = ExecInitQual(on_result, state);
 	scan->volatiles.quals = ExecInitQual(quals_with(scan, kTestOnce), state);
+	if (state->state->es_epq_active != nullptr)
+		scan->recheck = ExecInitQual(list_nth_node(List, plan_of(&scan->css)->custom_exprs, kRecheckExpression), state);
 }
 
 /* ExecInitCustomScan() prepares for virtual tuples; ours come from the table. */
@@ -169,7 +170,6 @@ PlanBitmap bitmap_of(VectorScanState *state, PlanState *source)
 	bitmap.last_count = -1;
 	if (source == nullptr)
 		return bitmap;
-	state->lists.supply_keys(source);
 	bitmap.source = source;
 	bitmap.expected_rows = source->plan->plan_rows;
 	bitmap.scan = &state->css.ss;
@@ -185,6 +185,7 @@ void begin_bitmaps(VectorScanState *state, EState *estate, int eflags)
 	foreach (cell, plan_of(&state->css)->custom_plans)
 		state->css.custom_ps =
 			lappend(state->css.custom_ps, ExecInitNode(static_cast<Plan *>(lfirst(cell)), estate, flags));
+	state->lists.supply_keys(state->css.custom_ps, state->plan.key_terms);
 	const size_t count = list_length(state->css.custom_ps);
 	state->search.bitmap = bitmap_of(state, nullptr);
 	if (count == 0)
@@ -209,7 +210,7 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	state->range_query = ExecInitExpr(static_cast<Expr *>(lfourth(plan->custom_exprs)), &node->ss.ps);
 	auto *overlap = static_cast<Expr *>(list_nth(plan->custom_exprs, 4));
 	state->overlap = equal(overlap, linitial(plan->custom_exprs)) ? state->query : ExecInitExpr(overlap, &node->ss.ps);
-	state->limit = ExecInitExprList(list_copy_tail(plan->custom_exprs, kTermsExpression + 1), &node->ss.ps);
+	state->limit = ExecInitExprList(list_copy_tail(plan->custom_exprs, kLimitExpression), &node->ss.ps);
 	begin_bitmaps(state, estate, eflags);
 	if (eflags & EXEC_FLAG_EXPLAIN_ONLY)
 		return;
@@ -403,15 +404,17 @@ TupleTableSlot *next_row(ScanState *node)
 	return slot;
 }
 
-/* For EvalPlanQual: whether another version of a row still passes. */
+/* For EvalPlanQual: whether another version of a row still passes. It may be hidden, so it is measured afterwards. */
 bool recheck_row(ScanState *node, TupleTableSlot *slot)
 {
 	auto *state = reinterpret_cast<VectorScanState *>(node);
 	ExprContext *context = node->ps.ps_ExprContext;
 	context->ecxt_scantuple = slot;
+	if (!ExecQual(state->recheck, context))
+		return false;
 	if (state->distance != nullptr)
 		measure_row(state, slot);
-	return ExecQual(state->search.plan.quals, context) && ExecQual(state->volatiles.quals, context);
+	return true;
 }
 
 TupleTableSlot *exec_scan(CustomScanState *node)
@@ -443,9 +446,17 @@ void forget_changed_bitmap(PlanBitmap &bitmap, Bitmapset *changed_parameters, bo
 	MemoryContextReset(bitmap.context);
 }
 
+/* EvalPlanQualBegin() sets all parameters anew for each recheck, but does not mark them as changed. A list, a bitmap
+ * or a hashed subplan would then serve an outer row that it was not made for. So the rescan starts again with them. */
 void rescan(CustomScanState *node)
 {
 	VectorScanState *state = state_of(node);
+	if (PlanState *own = &node->ss.ps;
+		own->state->es_epq_active != nullptr && !bms_is_subset(own->plan->allParam, own->chgParam)) {
+		own->chgParam = bms_add_members(own->chgParam, own->plan->allParam);
+		ExecReScan(own);
+		return;
+	}
 	const bool lacks_keys = state->lists.rescan();
 	forget_changed_bitmap(state->search.bitmap, node->ss.ps.chgParam, lacks_keys);
 	for (PlanBitmap &spare : state->spare_bitmaps)
@@ -612,7 +623,8 @@ List *encode_plan(const VectorScanPlan &plan)
 	flags = list_concat(flags,
 						list_make5_int(plan.examples, plan.guarded, spec.all_rows, spec.may_miss, spec.sorted_above));
 	flags = list_concat(flags, list_make3_int(plan.inverted, spec.strict, plan.by_cosine));
-	return list_make5(list_make2_oid(plan.index, spec.function), numbers, flags, plan.tests, plan.bypassable);
+	List *const objects = list_make2_oid(plan.index, spec.function);
+	return list_make5(objects, numbers, flags, plan.tests, list_make2(plan.bypassable, plan.key_terms));
 }
 
 VectorScanPlan decode_plan(const List *custom_private)
@@ -623,7 +635,8 @@ VectorScanPlan decode_plan(const List *custom_private)
 	VectorScanPlan plan;
 	plan.index = linitial_oid(objects);
 	plan.tests = static_cast<List *>(lfourth(custom_private));
-	plan.bypassable = static_cast<List *>(llast(custom_private));
+	plan.bypassable = static_cast<List *>(linitial(llast_node(List, custom_private)));
+	plan.key_terms = static_cast<List *>(lsecond(llast_node(List, custom_private)));
 	plan.examples = list_nth_int(flags, 5) != 0;
 	plan.guarded = list_nth_int(flags, 6) != 0;
 	plan.inverted = list_nth_int(flags, 10) != 0;

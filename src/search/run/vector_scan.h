@@ -11,6 +11,7 @@
  *   custom_exprs    the query; the distance (for EXPLAIN); the bound of the range, or
  *                   null; the query of the range if it may be another, or null; the
  *                   operand of &&, or null; the terms of the quals (list_filter.h);
+ *                   the quals as the statement has them, if a row can be rechecked;
  *                   LIMIT and OFFSET where they are known only when the plan is run
  *   custom_private  see VectorScanPlan
  */
@@ -25,6 +26,7 @@ extern "C" {
 
 #include "search/run/filtered_search.h"
 #include "search/run/lazy_merge.h"
+#include "search/run/list_filter.h"
 
 namespace vecext::search {
 
@@ -32,8 +34,8 @@ namespace vecext::search {
  * once, outside of the search (volatile_quals.h); or on the rows that the index finds in the end. */
 constexpr int kTestOnTable = 1, kTestOnIndex = 2, kTestOnBitmap = 4, kTestOnce = 8, kTestOnResult = 16;
 
-/* The position of the terms in custom_exprs. */
-constexpr int kTermsExpression = 5;
+/* Positions in custom_exprs. */
+constexpr int kTermsExpression = 5, kRecheckExpression = 6, kLimitExpression = 7;
 
 constexpr int kNoQual = -1;
 
@@ -49,6 +51,7 @@ struct VectorScanPlan {
 	SearchSpec spec;
 	List *tests;      /* kTest bits for each of plan.qual */
 	List *bypassable; /* for each of custom_plans: the position of a qual that must not be bypassed, or kNoQual */
+	List *key_terms;  /* see ListFilter::supply_keys() */
 };
 
 /* To and from custom_private. */
