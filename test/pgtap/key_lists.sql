@@ -237,6 +237,11 @@ END $$;
 SELECT matches(plan_of(nearest('me() = 0 OR owner = my_owner()'), 7), 'by_owner \(actual',
 	'functions keep their settings while a bitmap is planned');
 SELECT is(lines_of(nearest(format('NOT (%s)', :'listed')), 200), '', 'NOT IN keeps no row if the list has NULL');
+CREATE INDEX covering ON note (owner) INCLUDE (id, v);
+SET enable_sort = off;
+SELECT is_right(nearest('id % 9 = 0'), 0, '^(?!.*covering).*Vector Search', 'an index without a condition gives no bitmap');
+RESET enable_sort;
+DROP INDEX covering;
 
 -- Partitions.
 CREATE TABLE part (id int, doc int, v vector(3)) PARTITION BY HASH (id);

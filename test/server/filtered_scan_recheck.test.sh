@@ -45,6 +45,13 @@ for list in 'kind = ANY (kinds)' '(id = 0 OR kind IN (SELECT unnest(kinds)))'; d
 		"each outer row's list serves its own recheck: $list"
 done
 
+sql "CREATE TABLE shares AS SELECT generate_series(1, 30000) AS item; CREATE INDEX ON shares (item); ANALYZE shares"
+shared="id = 0 OR EXISTS (SELECT FROM shares WHERE item = id)"
+is "$(beside "UPDATE t SET kind = kind WHERE id < 10" "SET vecext.filter_strategy = lazy;
+	SELECT id FROM t WHERE $shared ORDER BY v <-> '[5,0,1]' LIMIT 1 FOR UPDATE;
+	SELECT sum(pg_stat_get_xact_tuples_returned(oid)) < 3000 FROM pg_class WHERE relname ~ '^shares'")" "5 t " \
+	"a recheck looks up its row in a long list"
+
 # A cursor reads on while its rows are deleted and vacuumed.
 is "$(psql -XAtq 2>&1 <<-SQL | tr '\n' ' '
 	BEGIN ISOLATION LEVEL REPEATABLE READ;

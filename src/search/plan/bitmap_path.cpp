@@ -21,6 +21,13 @@ namespace vecext::search {
 
 namespace {
 
+/* PostgreSQL also offers all rows of an index that has the query's columns. */
+bool leaves_out_rows(const BitmapHeapPath *bitmap)
+{
+	const auto *scan = reinterpret_cast<const IndexPath *>(bitmap->bitmapqual);
+	return !IsA(scan, IndexPath) || scan->indexclauses != NIL || scan->indexinfo->indpred != NIL;
+}
+
 BitmapHeapPath *cheapest_bitmap(List *paths, Relids outer = nullptr)
 {
 	BitmapHeapPath *cheapest = nullptr;
@@ -28,6 +35,7 @@ BitmapHeapPath *cheapest_bitmap(List *paths, Relids outer = nullptr)
 	foreach (cell, paths) {
 		auto *path = static_cast<Path *>(lfirst(cell));
 		if (IsA(path, BitmapHeapPath) && bms_is_subset(PATH_REQ_OUTER(path), outer) &&
+			leaves_out_rows(castNode(BitmapHeapPath, path)) &&
 			(cheapest == nullptr || path->total_cost < cheapest->path.total_cost))
 			cheapest = reinterpret_cast<BitmapHeapPath *>(path);
 	}

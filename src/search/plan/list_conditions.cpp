@@ -315,6 +315,19 @@ List *without_lists(const List *conditions, const List *given)
 	return others;
 }
 
+Expr *with_lookups(const PlannerInfo *root, Expr *condition)
+{
+	check_stack_depth();
+	List *branches = NIL;
+	ListCell *cell;
+	foreach (cell, branches_of(condition))
+		branches = lappend(branches, with_lookups(root, static_cast<Expr *>(lfirst(cell))));
+	if (branches != NIL)
+		return makeBoolExpr(castNode(BoolExpr, condition)->boolop, branches, -1);
+	Expr *lookup = cheap_lookup(root, reinterpret_cast<Node *>(condition));
+	return lookup != nullptr ? lookup : condition;
+}
+
 bool has_bypass(const ListCondition &condition)
 {
 	return has_fixed_branch(condition.clause);

@@ -32,6 +32,9 @@ const ListCondition *find_list_condition(const List *conditions, const RestrictI
 /* The RestrictInfos of `given` that have no list. */
 List *without_lists(const List *conditions, const List *given);
 
+/* The condition for single rows. Each EXISTS takes PostgreSQL's plan that looks up one key, if that is cheap. */
+Expr *with_lookups(const PlannerInfo *root, Expr *condition);
+
 /* Whether it is an OR with a fixed branch. */
 bool has_bypass(const ListCondition &condition);
 

@@ -314,8 +314,13 @@ List *key_terms_of(const PlanQuals &plan, const List *bitmaps)
 /* Only a statement that locks or changes rows can test them again. */
 List *quals_for_recheck(const PlannerInfo *root, List *clauses)
 {
-	const bool may_recheck = root->rowMarks != NIL || root->parse->commandType != CMD_SELECT;
-	return may_recheck ? extract_actual_clauses(clauses, false) : NIL;
+	if (root->rowMarks == NIL && root->parse->commandType == CMD_SELECT)
+		return NIL;
+	List *quals = NIL;
+	ListCell *cell;
+	foreach (cell, extract_actual_clauses(clauses, false))
+		quals = lappend(quals, with_lookups(root, static_cast<Expr *>(lfirst(cell))));
+	return quals;
 }
 
 /* As vector_scan.h lists them, but for the terms and the quals for a recheck. */
