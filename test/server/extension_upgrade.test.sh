@@ -1,21 +1,22 @@
 #!/usr/bin/env bash
-# extension_upgrade.test.sh: from each released version (sql/released) the extension is
-# updated to the present one; its objects are then those of a new installation, and
-# tables and indexes of before still work. That a difference would be noticed is shown
+# extension_upgrade.test.sh: each released version installs as it was released, and is
+# updated to the present one. Its objects are then those of a new installation, with the
+# grants and result columns of before. Tables and indexes still work. That a difference would be noticed is shown
 # with a version played for it: the present one less a function, in the staged copy of
 # PostgreSQL only.
 . "$(dirname "$0")/../harness/tap.sh"
 own_stage
 
 export LC_ALL=C
+here=$repo/test/server/extension_upgrade
 version=$(sed -n "s/^default_version = '\(.*\)'/\1/p" "$repo/vecext.control")
 scripts=$("$STAGE_BIN/pg_config" --sharedir)/extension
 [ -e "$scripts/vecext.control" ] || bail_out "no extension in $STAGE_BIN"
-trap 'rm -f "$scripts"/vecext--0.0.* "$scripts"/vector--released*; tap_cleanup' EXIT
+trap 'rm -f "$scripts"/vecext--0.0.*; tap_cleanup' EXIT
 
 server_start main
 within() { PGDATABASE=$1 sql "${@:2}"; }
-definitions() { PGDATABASE=$1 psql -XAtq -v ON_ERROR_STOP=1 -f "$repo/test/server/extension_upgrade/definitions.sql" | sort; }
+definitions() { PGDATABASE=$1 psql -XAtq -v ON_ERROR_STOP=1 -f "$here/definitions.sql" | sort; }
 
 sql "CREATE DATABASE fresh"
 within fresh "CREATE EXTENSION vecext"
@@ -44,14 +45,18 @@ works() {
 
 # ---- released versions ----
 
-for file in "$repo"/sql/released/vecext--*.sql; do
-	old=$(basename "$file" .sql)
-	old=${old#vecext--}
+released=$(cut -f 1 "$here/released.tsv")
+while read -r old checksum; do
+	sql "CREATE DATABASE \"$old\""
+	within "$old" "CREATE EXTENSION vecext VERSION '$old'"
+	# PostgreSQL's versions differ in listing array types, and in printing a function's query.
+	is "$(definitions "$old" | sed '/^type [a-z_]*\[\]:/d; s/BEGIN ATOMIC.*//' | sha256sum | cut -d ' ' -f 1)" "$checksum" \
+		"$old installs what was released"
 	name=from_${old//./_}
 	update "$name" "$old"
 	is "$(changes "$name")" "" "$old becomes what a new installation is"
 	works "$name"
-done
+done <"$here/released.tsv"
 
 # ---- the test itself ----
 
@@ -74,19 +79,39 @@ sql "CREATE DATABASE none"
 within none "CREATE EXTENSION vecext"
 fails "what has no script is refused" within none "ALTER EXTENSION vecext UPDATE TO '99.0'"
 
-# ---- the alias, whose version stays: by way of another one, as sql/upgrade/README.md says ----
+# ---- grants and result columns, under both names ----
 
-echo "-- nothing" >"$scripts/vector--released--0.8.6.sql"
-for file in "$repo"/sql/released/vecext--*.sql; do
-	name=alias_$(basename "$file" .sql | tr -dc 0-9)
-	cp "$file" "$scripts/vector--released.sql"
-	sql "CREATE DATABASE $name"
-	within "$name" "CREATE EXTENSION vector VERSION released; ALTER EXTENSION vector UPDATE"
-	for was in "an old database" "a present one"; do
-		ok "$name: $was is updated" within "$name" "ALTER EXTENSION vector UPDATE TO 'latest'; ALTER EXTENSION vector UPDATE"
-		definitions "$name" >"$tap_work/$name"
-		is "$(changes "$name")" "" "$name: it has what a new installation has"
-		is "$(within "$name" "SELECT extversion FROM pg_extension WHERE extname = 'vector'")" 0.8.6 "$name: and the version of before"
+declare -A update_of=([vecext]="ALTER EXTENSION vecext UPDATE"
+	[vector]="ALTER EXTENSION vector UPDATE TO 'latest'; ALTER EXTENSION vector UPDATE")
+run() { PGDATABASE=$1 psql -XAtq -v ON_ERROR_STOP=1 -f "$here/$2.sql" || report_fault "a script failed" "$2"; }
+# A dump has only the grants that differ from the initial ones.
+privileges() { { run "$1" privileges && pg_dump -s "$1" | sed -nE 's/(, )?OUT [^)]*//; /^(GRANT|REVOKE)/p'; } | sort; }
+columns() { run "$1" columns | sort; }
+# lost BEFORE AFTER: the lines that only the first text has.
+lost() { comm -23 <(echo "$1") <(echo "$2") | head -5; }
+
+sql "CREATE ROLE reader; CREATE ROLE newcomer"
+for old in $released; do
+	for extension in vecext vector; do
+		name=$extension$old
+		createdb -T "$old" "$name"
+		# The alias has had the same objects as vecext, under one version (sql/upgrade/README.md).
+		[ $extension = vecext ] || within "$name" "UPDATE pg_extension SET extname = 'vector', extversion = '0.8.6' WHERE extname = 'vecext'"
+		[[ $old < 0.3.0 ]] || within "$name" "CREATE EXTENSION vecext_fdw VERSION '$old'"
+		run "$name" grant
+		old_privileges=$(privileges "$name") old_columns=$(columns "$name")
+		at_least "$(grep -c 'reader' <<<"$old_privileges")" 300 "$name: its objects have grants"
+		for was in "an old database" "a present one"; do
+			ok "$name: $was is updated" within "$name" "${update_of[$extension]}"
+			[[ $old < 0.3.0 ]] || within "$name" "SET client_min_messages = warning; ALTER EXTENSION vecext_fdw UPDATE"
+			definitions "$name" >"$tap_work/$name"
+			is "$(changes "$name")" "" "$name: it has what a new installation has"
+			is "$(lost "$old_privileges" "$(privileges "$name")")" "" "$name: every grant and revocation is kept"
+			[[ $old < 0.4.0 ]] || is "$(lost "$old_columns" "$(columns "$name")")" "" "$name: and every result column"
+			[ $extension = vector ] || break # only the alias runs its parts again
+		done
 	done
+	is "$(within "vector$old" "SELECT extversion FROM pg_extension WHERE extname = 'vector'")" 0.8.6 "the alias keeps its version"
 done
+like "$(lost "$(columns 0.3.0)" "$(columns 0.4.0)")" '^function hnsw_stats' "a new result column would be noticed"
 done_testing

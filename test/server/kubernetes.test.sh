@@ -4,7 +4,7 @@
 STAGE_BIN=unused
 . "$(dirname "$0")/../harness/tap.sh"
 cd "$repo" || exit 1
-chart=cluster/packaging/chart released=e31dddcc
+chart=cluster/packaging/chart released=1c1f61aa
 
 if [ "${1:-}" != inside ]; then
 	. "$harness/release_tools.sh"
@@ -101,10 +101,10 @@ for values in peers=3 'bootstrapPeer=1,reinitPeers={1,2}' image.tag=next,upgrade
 done
 if git cat-file -e "$released" 2>/dev/null; then
 	git archive "$released" "$chart" | tar -x -C "$state"
-	ok "the chart of 0.3.0 installs" helm install old "$state/$chart"
+	ok "the chart of 0.4.0 installs" helm install old "$state/$chart"
 	ok "and this one upgrades it" helm upgrade old "$chart" --reuse-values
 else
-	skip "the upgrade from 0.3.0" "this clone lacks the commit $released"
+	skip "the upgrade from 0.4.0" "this clone lacks the commit $released"
 fi
 ok "the release can be removed" helm uninstall vectors
 is "$(field pvc vectors .status.phase)" "Bound Bound Bound Pending" "its volumes stay"

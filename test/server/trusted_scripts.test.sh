@@ -8,10 +8,12 @@ here=$repo/test/server/trusted_scripts
 scripts=$("$STAGE_BIN/pg_config" --sharedir)/extension
 [ -e "$scripts/vecext.control" ] || bail_out "no extension in $STAGE_BIN"
 present=$(sed -n "s/^default_version = '\(.*\)'/\1/p" "$repo/vecext.control")
-released=$(basename -s .sql "$repo"/sql/released/*.sql | sed 's/.*--//')
+released=$(cut -f 1 "$repo/test/server/extension_upgrade/released.tsv")
 # The alias always has one version, so its older releases are played under other names.
 for version in $released; do
-	cp "$scripts/vecext--$version.sql" "$scripts/vector--$version.sql"
+	for file in "$scripts"/vecext--*"$version.sql"; do
+		sed "s/extname = 'vecext'/extname = 'vector'/" "$file" >"$scripts/vector--${file##*/vecext--}"
+	done
 	echo '-- nothing' >"$scripts/vector--$version--0.8.6.sql"
 done
 declare -A update=([vecext]="ALTER EXTENSION vecext UPDATE"

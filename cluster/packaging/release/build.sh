@@ -2,7 +2,7 @@
 # build.sh: one job of the release workflow. It builds a product's packages and images with Docker, tries the
 # main image, and leaves the files in build/release.
 #
-# usage: VERSION=0.4.0 IMAGES=PREFIX build.sh vecextd|pgMAJOR DEBIAN ARCH [FLAG of docker build...]
+# usage: VERSION=0.5.0 IMAGES=PREFIX build.sh vecextd|pgMAJOR DEBIAN ARCH [FLAG of docker build...]
 set -euo pipefail
 product=$1 debian=$2 arch=$3
 all_tags=()

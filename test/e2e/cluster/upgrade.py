@@ -3,7 +3,8 @@
 # usage: upgrade.py                    each peer returns as the same build
 #        upgrade.py VECEXTD STAGE_BIN  the cluster begins as that older build, is upgraded, and goes back
 #
-# A request that is repeated once must never fail. In test/suites.tsv, c87227bd is 0.2.0 and e31dddcc is 0.3.0.
+# A request that is repeated once must never fail.
+# In test/suites.tsv, c87227bd is 0.2.0, e31dddcc is 0.3.0 and 1c1f61aa is 0.4.0.
 
 import os
 import sys
@@ -126,13 +127,14 @@ def count_is_whole(peer):
     same(wait_until(lambda: peer.psql("SELECT count(*) FROM qdrant.spread")), "30")
 
 
-def reports_need_no_new_peer(peer):
+def reports_need_no_new_peer(peer, must_group_locally):
     """The session does what an older peer cannot."""
     report = "SELECT lower(payload ->> 'a'), count(*), sum(version * 0) FROM qdrant.spread GROUP BY 1 ORDER BY 1"
     latest = "SELECT id FROM qdrant.spread WHERE id > 5 ORDER BY id DESC LIMIT 2"
     changes = "".join(f"""UPDATE qdrant.spread SET payload = '{{"a": "{a}"}}' WHERE id < 3;""" for a in "XY")
     same(peer.psql(f"{changes} {report}; {latest}").splitlines()[-4:], ["y|3|0", "|27|0", "29", "28"])
-    assert "Remote Group Key" not in peer.psql(f"EXPLAIN {report}")
+    if must_group_locally:
+        assert "Remote Group Key" not in peer.psql(f"EXPLAIN {report}")
 
 
 def targets_are_accepted(peers):
@@ -169,13 +171,15 @@ def main():
         app = Application(peers)
         if sys.argv[1:] and first.psql("SELECT to_regnamespace('qdrant_remote')"):  # 0.3.0 or later
             attach_views(peers)
+            is_0_3 = first.psql("SELECT extversion FROM pg_extension WHERE extname = 'vecext'") == "0.3.0"
             cluster.case("two peers are upgraded", roll, app, peers[:2], new)
             for peer in (first, peers[2]):
                 cluster.case(f"SQL on {peer} reaches both versions", count_is_whole, peer)
-            cluster.case("reports and transactions work beside an older peer", reports_need_no_new_peer, first)
+            cluster.case("reports and transactions work beside an older peer", reports_need_no_new_peer, first, is_0_3)
             cluster.case("a search with a target recall reaches both versions", targets_are_accepted, peers)
-            cluster.case("websearch and tokenizer 3 are refused beside an older peer", websearch_is_refused, app)
-            cluster.case("a vector on disk gets a graph beside an older peer", lists_wait_for_all_peers, peers)
+            if is_0_3:
+                cluster.case("websearch and tokenizer 3 are refused beside an older peer", websearch_is_refused, app)
+                cluster.case("a vector on disk gets a graph beside an older peer", lists_wait_for_all_peers, peers)
             cluster.case("shards fail over together beside an older peer", peer_is_given_up, peers)
             cluster.case("the last peer is upgraded", roll, app, peers[2:], new)
             cluster.case("all peers go back", roll, app, peers, old)

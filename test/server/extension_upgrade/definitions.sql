@@ -19,7 +19,7 @@ SELECT name || ': ' || concat_ws(' ', oprcode, oprresult::regtype, oprcom::regop
 FROM member JOIN pg_operator o ON classid = 'pg_operator'::regclass AND objid = o.oid
 UNION ALL
 SELECT name || ': ' || concat_ws(' ', typlen, typinput, typoutput, typreceive, typsend, typmodin, typmodout,
-	typalign, typstorage, typcategory)
+	typalign, typstorage, typcategory, nullif(typbasetype, 0)::regtype)
 FROM member JOIN pg_type t ON classid = 'pg_type'::regclass AND objid = t.oid
 UNION ALL
 SELECT name || ': ' || concat_ws(' ', castfunc::regprocedure, castcontext, castmethod)
@@ -33,6 +33,9 @@ FROM member JOIN pg_amop ON classid = 'pg_opfamily'::regclass AND objid = amopfa
 UNION ALL
 SELECT name || ': ' || concat_ws(' ', amprocnum, amproc::regprocedure, amproclefttype::regtype)
 FROM member JOIN pg_amproc ON classid = 'pg_opfamily'::regclass AND objid = amprocfamily
+UNION ALL
+SELECT name || ': ' || concat_ws(' ', evtevent, evtfoid::regproc, evtenabled, evttags)
+FROM member JOIN pg_event_trigger e ON classid = 'pg_event_trigger'::regclass AND objid = e.oid
 UNION ALL
 SELECT name || ': ' || concat_ws(' ', amhandler, amtype)
 FROM member JOIN pg_am a ON classid = 'pg_am'::regclass AND objid = a.oid;
