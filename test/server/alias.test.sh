@@ -161,6 +161,22 @@ ok "it is dropped whole" within owned "DROP EXTENSION vector"
 is "$(within owned "SELECT count(*) FROM pg_proc WHERE probin LIKE '%vecext%'")" 0 "leaving nothing"
 ok "and then vecext is welcome" within owned "CREATE EXTENSION vecext"
 
+# ---- the library vector.so ----
+
+own_stage
+"$repo/sql/alias/install.sh" install "$("$STAGE_BIN/pg_config" --sharedir)/extension" "$("$STAGE_BIN/pg_config" --pkglibdir)"
+server_stop alias && server_start alias fsync=off
+is "$(within vector "LOAD 'vector'; SHOW hnsw.ef_search")" 40 "LOAD 'vector' loads vecext"
+createdb -T vector unadopted
+within unadopted "UPDATE pg_proc SET probin = '\$libdir/vector' WHERE probin = '\$libdir/vecext' AND prorettype <> 'event_trigger'::regtype"
+like "$(error_in unadopted "LOAD 'vector'")" 'ERROR: .*vecext-adopt' "but not in a database that still needs pgvector"
+for setting in session_preload_libraries shared_preload_libraries; do
+	server_stop alias && server_start alias fsync=off $setting=vector
+	is "$(error_in vector "SHOW hnsw.ef_search")" 40 "$setting loads vecext, without a warning"
+	like "$(error_in unadopted "SELECT '[1]'::vector")" 'ERROR: .*vecext-adopt' "$setting: the other database keeps its advice"
+	like "$(error_in unadopted "SELECT 'open'")" 'open$' "$setting: and accepts sessions"
+done
+
 # ---- installing beside nothing, ourselves, and pgvector ----
 
 install_alias=$repo/sql/alias/install.sh
