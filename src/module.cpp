@@ -18,6 +18,7 @@ extern "C" {
 #include "utils/selfuncs.h"
 }
 
+#include "guards/name_clashes.h"
 #include "foreign/exchanged_tables.h"
 #include "foreign/local_reads.h"
 #include "foreign/modify.h"
@@ -246,6 +247,7 @@ void _PG_init(void)
 	vecext::pages::define_merge_room();
 	vecext::pg::define_hot_updates(vecext::payload::keeps_index_entries);
 	vecext::foreign::define_read_consistency();
+	vecext::guards::define_name_clashes();
 	MarkGUCPrefixReserved("vecext");
 	vecext::hnsw::define_hnsw_options();
 	vecext::inverted::define_inverted_options();

@@ -92,7 +92,8 @@ BEGIN
 		RETURN;
 	ELSIF current_setting('vecext_adopt.has_writing_trigger')::boolean AND EXISTS (SELECT FROM old_index WHERE relkind = 'i') THEN
 		RAISE 'indexes cannot be dropped concurrently, because one of these event triggers writes: %',
-			(SELECT string_agg(quote_ident(evtname), ', ') FROM pg_event_trigger WHERE evtevent = 'ddl_command_start' AND evtenabled <> 'D')
+			(SELECT string_agg(quote_ident(evtname), ', ') FROM pg_event_trigger
+				WHERE evtevent = 'ddl_command_start' AND evtenabled <> 'D' AND evtname <> 'vecext_command_start')
 			USING HINT = 'Disable it during the adoption, or use --blocking=needed.';
 	ELSIF obstacles IS NOT NULL THEN
 		RAISE 'these indexes cannot be replaced concurrently: %', obstacles USING HINT = 'Use --blocking=needed.';

@@ -1,13 +1,9 @@
 /*
- * retired_handler.cpp: the access method of pgvector's indexes when pgvector's library is gone.
- *
- * PostgreSQL opens every index of a table to plan or write, and even to drop that index. With this
- * handler, an index has no scans and ignores changes. It only keeps its definition until
- * vecext-adopt has built its replacement (sql/adopt/README.md).
+ * retired_handler.cpp: see retired_handler.h.
  */
-#include "hnsw/access_method.h"
+#include "hnsw/retired_handler.h"
 
-VECEXT_FUNCTION(vecext_retired_handler)
+IndexAmRoutine *vecext::hnsw::retired_routine()
 {
 	IndexAmRoutine *routine = makeNode(IndexAmRoutine);
 	routine->amsupport = 5; /* the highest number in pgvector's operator classes */
@@ -23,5 +19,5 @@ VECEXT_FUNCTION(vecext_retired_handler)
 	routine->ambeginscan = [](auto...) -> IndexScanDesc { elog(ERROR, "a retired index cannot be scanned"); };
 	routine->amrescan = [](auto...) {};
 	routine->amendscan = [](auto...) {};
-	PG_RETURN_POINTER(routine);
+	return routine;
 }

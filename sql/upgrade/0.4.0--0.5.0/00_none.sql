@@ -1,1 +1,0 @@
--- Both versions have the same objects.
