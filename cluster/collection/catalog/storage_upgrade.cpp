@@ -5,6 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "collection/catalog/dropped_columns.h"
 #include "model/error.h"
 #include "postgres/sql_error.h"
 #include "postgres/transaction.h"
@@ -230,6 +231,7 @@ void upgrade_storage(postgres::Pool &pool)
 			connection.command(kMigrations[format - 1]);
 			connection.command("UPDATE qdrant_storage.format SET version = version + 1");
 		}
+		restore_dropped_columns(connection);
 		return connection.command("COMMIT");
 	});
 	pool.run(model::kNoDeadline, shorten_pending_lists);
