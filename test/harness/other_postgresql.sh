@@ -8,7 +8,8 @@
 
 # Those that depend most on the planner, storage and recovery, which change between versions.
 # SERVER_SUITES names others.
-server_suites=(regress pgtap alias compare_postgres extension_upgrade filtered_scan filtered_scan_recheck
+server_suites=(regress pgtap alias compare_postgres extension_upgrade filtered_scan filtered_scan_recheck name_clashes
+	condition_property
 	hnsw_build hnsw_concurrently hnsw_copy_pauses hnsw_crash hnsw_helpers hnsw_reads hnsw_standby hnsw_update
 	inverted_churn inverted_pauses inverted_recovery multivec_recovery payload_facet text_recovery text_search vecquery)
 [ -z "${SERVER_SUITES:-}" ] || read -ra server_suites <<<"$SERVER_SUITES"
