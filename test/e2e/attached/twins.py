@@ -146,6 +146,7 @@ def test_queries_of_each_kind_of_vector_do_too(node, sql):
         ("query", {"prefetch": [first, {"query": b, "using": "s"}], "query": {"fusion": "rrf"}}),
         ("query", {"prefetch": first, "query": {"formula": {"sum": ["$score", "n", *equal("n", 2)["must"]]}}}),
         ("query/groups", first | {"group_by": "n"}),
+        ("query/groups", {"prefetch": first | {"limit": 1}, "query": {"fusion": "rrf"}, "group_by": "n"}),
         ("search/matrix/pairs", {"using": "v", "sample": 100}),
         *(("scroll", {"offset": start}) for start in (7, b)),
     ]

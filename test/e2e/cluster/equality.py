@@ -161,6 +161,9 @@ def batches_and_older_routes(twins):
         if route != "discover":
             groups = twins.read(f"/points/{route}/groups", body | {"group_by": "g", "limit": 5, "group_size": 4})
             tap.same([len(group["hits"]) for group in groups["groups"]], [4] * 5)
+    for query in (QUERY, {"fusion": "rrf"}):
+        body = {"prefetch": {"query": QUERY, "limit": 2}, "query": query, "group_by": "g", "limit": 5, "group_size": 4}
+        tap.same([len(group["hits"]) for group in twins.read("/points/query/groups", body)["groups"]], [4] * 5)
 
 
 def lookups(twins):

@@ -16,6 +16,7 @@ from tokens import signed_token
 SEED = int(os.environ.get("SEED", "1"))
 SCALE = int(os.environ.get("VECEXT_TEST_SCALE", "1"))
 API_KEY = "the main key of the test, long enough for tokens"
+RUNS = 5  # to find groups, and as many to fill them
 DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE = 4, 13, 14
 
 
@@ -92,15 +93,38 @@ def groups_and_lookups(world, collection):
     return len(groups)
 
 
-def groups_keep_scores(world, collection):
-    plain = world.level(world.randint(1, 2), [1, 3, 9]) | world.scope(collection) | {"limit": ALL}
+def widened(level, factor):
+    inner = [widened(each, factor) | {"limit": each["limit"] * factor} for each in level.get("prefetch", [])]
+    return level | ({"prefetch": inner} if inner else {})
+
+
+def by_parent(hits):
+    first_mentions, groups = {}, collections.defaultdict(list)
+    for hit in hits:
+        if first_mentions.setdefault(hit["id"], hit) is hit:
+            groups[hit["payload"]["parent"]].append(hit)
+    return list(groups.values())
+
+
+def groups_over_prefetches(world, collection):
+    """The first run has multiplied limits. Further runs bring as many groups and hits as there are."""
+    plain = world.level(world.randint(1, 2), [1, 3, 9]) | world.scope(collection) | {"limit": 100 * ALL}
     body = plain | grouping(world)
-    first_mentions, wanted = {}, collections.defaultdict(list)
-    for hit in read(world, collection, "points/query", plain)["points"]:
-        if first_mentions.setdefault(hit["id"], hit) is hit and "parent" in hit["payload"]:
-            wanted[hit["payload"]["parent"]].append(hit)
+    limit, size = body["limit"], body["group_size"]
+    grouped = {"must": [plain.get("filter", {})], "must_not": [{"is_empty": {"key": "parent"}}]}
+    first = by_parent(read(world, collection, "points/query", widened(plain, size) | {"filter": grouped})["points"])
     found = [group["hits"] for group in read(world, collection, "points/query/groups", body)["groups"]]
-    same(found, [hits[: body["group_size"]] for hits in wanted.values()][: body["limit"]])
+    wanted = [hits[:size] for hits in first[:limit]]
+    if [len(hits) for hits in wanted] == [size] * limit:
+        same(found, wanted)
+    elif "fusion" in body["query"]:
+        same([hits[: len(start)] for hits, start in zip(found, wanted, strict=False)], wanted, "the first hits")
+    allowed = [point for point in world.allowed(collection, body) if "parent" in point.payload]
+    if len({point.id for point in allowed}) == len(allowed):
+        sizes = collections.Counter(point.payload["parent"] for point in allowed)
+        assert len(found) == min(limit, len(sizes)) or sum(map(len, found)) >= RUNS, f"{len(found)} groups of {sizes}"
+        missing = sum(min(size, sizes[hits[0]["payload"]["parent"]]) - len(hits) for hits in found)
+        assert missing == 0 or sum(map(len, found)) > RUNS * size, f"{missing} hits are missing"
     return len(found)
 
 
@@ -218,9 +242,42 @@ def fusions_of_three_points(peer):
     mine, pdf = ({"should": [{"key": key, "match": {"value": value}}]} for key, value in payloads[0].items())
     body = {"prefetch": {"query": [1], "filter": pdf}, "query": {"fusion": "dbsf"}, "filter": mine}
     same([hit["id"] for hit in peer.post(f"{path}/query", body)["points"]], [1])
-    body = {"prefetch": [{"query": [1], "limit": 1}, {"query": [-1], "limit": 1}], "query": {"fusion": "rrf"}}
-    groups = peer.post(f"{path}/query/groups", body | {"limit": 3, "group_by": "owner", "group_size": 1})["groups"]
-    same([(hit["id"], hit["score"]) for group in groups for hit in group["hits"]], [(3, 0.5)])
+
+
+def books_of_a_hybrid_search(peer):
+    path = "/collections/books"
+    vectors = {"vectors": {"size": 2, "distance": "Dot"}, "sparse_vectors": {"words": {}}}
+    peer.put(path, vectors | {"shard_number": 3})
+    values = [{"": [999 - i, 1], "words": {"indices": [3], "values": [999 - i]}} for i in range(240)]
+    points = [{"id": i, "vector": vector, "payload": {"book": i // 60}} for i, vector in enumerate(values)]
+    peer.put(f"{path}/points?wait=true", {"points": points})
+    dense, sparse = {"query": [1, 0]}, {"query": {"indices": [3], "values": [1]}, "using": "words"}
+    fusion = {"prefetch": [dense, sparse], "query": {"fusion": "rrf"}}
+    wanted = [list(range(first, first + 4)) for first in (0, 60, 120)]
+
+    def books(body):
+        sizes = {"group_by": "book", "limit": 3, "group_size": 4}
+        groups = peer.post(f"{path}/points/query/groups", body | sizes)["groups"]
+        scores = [hit["score"] for group in groups for hit in group["hits"]]
+        same(scores, sorted(scores, reverse=True))
+        return [[hit["id"] for hit in group["hits"]] for group in groups]
+
+    for body in (
+        fusion,
+        fusion | {"query": {"fusion": "dbsf"}},
+        {"prefetch": sparse} | dense,
+        {"prefetch": fusion, "query": {"formula": "$score"}},
+        {"prefetch": {"query": {"nearest": [1, 0], "mmr": {}}}} | dense,
+        {"prefetch": sparse | {"limit": 2**62}} | dense,
+    ):
+        same(books(body), wanted, body)
+    same(books(fusion | {"score_threshold": 0.4}), wanted[:1])
+    text = "collection_name: 'books' group_by: 'book' limit: 3 group_size: 4 query { fusion: RRF }"
+    code, answer = grpc_call(peer, "QueryGroups", text + f" prefetch {{ {grpc_text(dense | {'limit': 2})} }}", "Points")
+    same((code, answer.count("hits {")), (0, 12), answer)
+    peer.request("PATCH", path, {"strict_mode_config": {"enabled": True, "max_query_limit": 12}})
+    same(peer.request("POST", f"{path}/points/query", dense | {"limit": 40}).status, 400)
+    same(books(fusion), wanted)
 
 
 def consistency_reaches_every_read(cluster, peer):
@@ -253,7 +310,7 @@ PROPERTIES = [
     ("nested queries return exactly what their filters and keys allow", queries, 150),
     ("batches keep each query's restrictions", batches, 20),
     ("groups and their lookups stay within filters and keys", groups_and_lookups, 80),
-    ("groups have the candidates and scores of the plain query", groups_keep_scores, 50),
+    ("groups over prefetches are as many and as full as they can be", groups_over_prefetches, 50),
     ("older searches stay within filters and keys", older_routes, 25),
     ("scrolls, counts and facets stay within filters and keys", scrolls_and_counts, 25),
     ("matrices score only allowed points", matrices, 25),
@@ -268,7 +325,8 @@ def main():
         [peer] = cluster.start(1)
         world = World(SEED)
         world.fill(peer)
-        tap.case("a fusion obeys two filters, and groups leave it alone", fusions_of_three_points, peer)
+        tap.case("a fusion obeys two filters", fusions_of_three_points, peer)
+        tap.case("a hybrid search finds full groups behind a large one", books_of_a_hybrid_search, peer)
         for name, check, rounds in PROPERTIES:
             tap.case(f"{rounds * SCALE} {name}", holds, world, check, rounds * SCALE)
         cluster.case("consistency reaches lookups and gRPC's batches", consistency_reaches_every_read, cluster, peer)

@@ -334,14 +334,13 @@ struct Ranked {
 	std::string groups;
 };
 
-TEST(Groups, LeavePrefetchesAsTheyAre)
+TEST(Groups, AskAgainForWhatPrefetchesHaveMissed)
 {
 	const Ranked fusion{model::FusionQuery()};
 	EXPECT_EQ(fusion.groups, "\"a\": 1; \"b\": 2; ");
-	ASSERT_EQ(fusion.asked.size(), 1u);
-	EXPECT_EQ(fusion.asked[0].limit, 17u) << "all candidates";
-	EXPECT_EQ(fusion.asked[0].prefetch[0].limit, 7u);
-	EXPECT_FALSE(fusion.asked[0].filter.has_value());
+	ASSERT_EQ(fusion.asked.size(), 1u + collection::kMostGroupQueries);
+	EXPECT_EQ(fusion.asked[0].limit, 34u) << "all candidates";
+	EXPECT_EQ(fusion.asked[0].prefetch[0].limit, 14u);
 	const Ranked diverse{model::NearestQuery{PointId(uint64_t(1)), model::Mmr()}};
 	ASSERT_EQ(diverse.asked.size(), 1u);
 	EXPECT_EQ(diverse.asked[0].limit, 4u);

@@ -7,6 +7,7 @@
 #include <bit>
 #include <iterator>
 
+#include "collection/query/grouping/group_prefetches.h"
 #include "collection/query/page.h"
 #include "model/payload_path.h"
 
@@ -80,17 +81,6 @@ bool has_ranks(const model::QueryRequest &request)
 	return is_diverse(request) || query_as<model::SampleQuery>(request);
 }
 
-/* A limit that cuts off nothing of what the prefetches find. */
-uint64_t limit_for_all_candidates(const model::QueryRequest &request)
-{
-	if (query_as<model::OrderByQuery>(request))
-		return UINT64_MAX; /* a point comes once for each of its values */
-	uint64_t sum = 0;
-	for (const model::Prefetch &prefetch : request.prefetch)
-		sum = saturating_sum(sum, prefetch.limit);
-	return sum;
-}
-
 /* The query that the plain queries are variants of. */
 model::QueryRequest plain_query(const model::QueryGroupsRequest &request)
 {
@@ -99,6 +89,7 @@ model::QueryRequest plain_query(const model::QueryGroupsRequest &request)
 	plain.offset = 0;
 	plain.with_payload = {model::PayloadSelection::kInclude, {model::included_path(request.group_by)}};
 	plain.with_vectors = {};
+	widen_prefetches(&plain.prefetch, request.group_size);
 	return plain;
 }
 
@@ -113,8 +104,6 @@ public:
 
 	std::vector<model::PointGroup> run()
 	{
-		if (!plain_.prefetch.empty())
-			return group_candidates();
 		bool more = has_ranks(plain_) ? find_ranked() : find_groups();
 		for (int i = 1; more && i <= kMostGroupQueries; i++) {
 			const std::vector<GroupId> unfilled = collector_.unfilled_best_groups();
@@ -129,35 +118,38 @@ public:
 	}
 
 private:
-	/* A condition of ours would reach the prefetches, and so change the candidates and their scores. */
-	std::vector<model::PointGroup> group_candidates()
-	{
-		model::QueryRequest query = plain_;
-		if (!is_diverse(query))
-			query.limit = limit_for_all_candidates(query);
-		collector_.add(query_(query, {}));
-		return collector_.best_groups();
-	}
-
-	/* Until there are enough groups; whether there may be more points than came. The
-	 * first query has no condition of ours, so that without a filter it is a plain
-	 * search, the fastest there is. */
+	/* Until there are enough groups; whether there may be more points than came. */
 	bool find_groups()
 	{
-		bool more = walks_ == Walks::kOneShard ? walk() : add_hits(plain_, kFirstFactor, plain_.limit);
+		bool more = find_first_groups();
 		for (int i = 1; more && i < kMostGroupQueries && !collector_.has_enough_groups(); i++) {
 			model::QueryRequest query = plain_;
 			Filter &filter = filter_of(query);
 			for (Condition &condition : match_groups<model::MatchExcept>(key_, collector_.full_groups()))
 				filter.must.push_back(std::move(condition));
 			/* A walk passes by points without a group. */
-			if (walks_ == Walks::kOneShard || collector_.has_hits_without_group())
+			if (walks_ == Walks::kOneShard || has_prefetches() || collector_.has_hits_without_group())
 				filter.must_not.emplace_back(model::IsEmptyCondition{key_});
 			leave_out(collector_.ids_beside_full_groups(), &filter);
 			more = add_hits(std::move(query), kNextFactor, plain_.limit);
 		}
-		return more;
+		/* Other candidates may pass a threshold that these have missed. */
+		return more || has_prefetches();
 	}
+
+	/* Without a filter, this is a plain search, the fastest there is. But a point without
+	 * a group must not take one of a prefetch's few places. */
+	bool find_first_groups()
+	{
+		if (walks_ == Walks::kOneShard)
+			return walk();
+		model::QueryRequest query = plain_;
+		if (has_prefetches())
+			filter_of(query).must_not.emplace_back(model::IsEmptyCondition{key_});
+		return add_hits(std::move(query), kFirstFactor, plain_.limit);
+	}
+
+	bool has_prefetches() const { return !plain_.prefetch.empty(); }
 
 	/* By the one query that there is for ranks. A point without a group would take the
 	 * place of one that has it. A larger sample costs little, but what diverse points are
@@ -219,9 +211,23 @@ private:
 	/* `points`: how many would do if all were of groups that are wanted. */
 	bool add_hits(model::QueryRequest query, uint64_t factor, uint64_t points)
 	{
+		if (has_prefetches() && !is_diverse(query))
+			return add_candidates(std::move(query));
 		query.limit = helping(points, factor);
 		std::vector<model::ScoredPoint> hits = query_(query, {});
 		const bool more = hits.size() >= query.limit;
+		collector_.add(std::move(hits));
+		return more;
+	}
+
+	/* The prefetches bound the answer, so only an empty one shows that nothing is left. */
+	bool add_candidates(model::QueryRequest query)
+	{
+		query.limit = limit_for_all_candidates(query);
+		std::vector<model::ScoredPoint> hits = query_(query, {});
+		if (has_relative_scores(query))
+			ranking_.append(&hits, query.score_threshold);
+		const bool more = !hits.empty();
 		collector_.add(std::move(hits));
 		return more;
 	}
@@ -232,6 +238,7 @@ private:
 	const PlainQuery &query_;
 	const Walks walks_;
 	GroupCollector collector_;
+	JoinedRanking ranking_;
 };
 
 } /* namespace */

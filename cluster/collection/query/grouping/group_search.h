@@ -13,7 +13,8 @@
  * that a group may stay smaller than it could be; after one that finds less than its
  * limit there is nothing more to find. MMR and a sample are asked for once.
  *
- * So is a query with prefetches. Its candidates and scores are the same as without groups.
+ * As in Qdrant, the limits of all prefetches are multiplied by the size of a group, and
+ * the conditions of each query reach its prefetches. See group_prefetches.h.
  */
 #pragma once
 
