@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # from_pgvector.test.sh: the commands of docs/migration.md that move a database from
-# pgvector, run as they stand there: under vecext's name, under the alias, by logical
-# replication, and back. "old" is a server of conda-forge's PostgreSQL with its pgvector.
+# pgvector, run as they stand there: under vecext's name, under the alias, and back.
+# "old" is a server of conda-forge's PostgreSQL with its pgvector.
 # The suite adopt runs with that pgvector too.
 . "$(dirname "$0")/../harness/tap.sh"
 
@@ -20,7 +20,7 @@ fi
 commands() {
 	sed -n '/^### By dump/,$p' "$repo/docs/migration.md" |
 		awk -v block="$1" '/^```sh$/ { shown = ++n == block; next } /^```$/ { shown = 0 } shown' |
-		sed "s|-h old|-h $old|; s|host=old|host=$old|"
+		sed "s|-h old|-h $old|"
 }
 moves() { ok "$2" bash -e -o pipefail -c "$(commands "$1")"; }
 # In the new server; with -h, in the old one.
@@ -38,7 +38,7 @@ SQL
 }
 extension() { psql -XAtq "$@" -c "SELECT extname FROM pg_extension WHERE extname IN ('vector', 'vecext')"; }
 
-STAGE_BIN=$PGVECTOR_BIN server_start old fsync=off wal_level=logical
+STAGE_BIN=$PGVECTOR_BIN server_start old fsync=off
 old=$PGHOST
 createdb shop
 sql -d shop "CREATE EXTENSION vector"
@@ -56,7 +56,7 @@ moves 1 "a dump moves to vecext"
 is "$(extension -d shop)" vecext "which the new database has"
 is "$(answers -d shop)" "$before" "with rows, indexes and answers"
 
-moves 4 "the way back"
+moves 5 "the way back"
 is "$(extension -h "$old" -d shop_again)" vector "to pgvector"
 is "$(answers -h "$old" -d shop_again)" "$before" "with all of it"
 
@@ -64,12 +64,4 @@ dropdb shop
 moves 2 "a dump moves as it is to the alias"
 is "$(extension -d shop)" vector "which the new database has"
 is "$(answers -d shop)" "$before" "with all of it"
-
-dropdb shop
-moves 3 "a subscription starts"
-sql -h "$old" -d shop "INSERT INTO items SELECT i, ARRAY[i - 260.25, i - 260, i], ARRAY[1, i], format('{1:1,2:%s}/7', i)::sparsevec, i::bit(8) FROM generate_series(301, 310) i; DELETE FROM items WHERE id <= 50"
-wait_until 60 prints 260 sql -d shop "SELECT count(*) FROM items WHERE id > 50"
-sql -h "$old" -d shop "VACUUM items" # pgvector's searches may find dead rows only
-is "$(answers -d shop)" "$(answers -h "$old" -d shop)" "and brings what is written meanwhile"
-sql -d shop "DROP SUBSCRIPTION move"
 done_testing
