@@ -64,6 +64,7 @@ struct TextQuery {
 	std::string_view parameters = "{}"; /* JSON, for read_parameters() */
 	FieldWeights weights = {};
 	const Condition *match = nullptr; /* null: any of the terms. It has no effect on scores. */
+	bool has_scores = true;           /* false: it only matches, because its index could not count the rows */
 };
 
 /* What a document must meet to match. It points into the query. */
@@ -84,7 +85,8 @@ void apply_statistics(postings::TextTotals totals, const uint64_t *frequencies, 
 
 /* The form is {"terms": {"fox": 0.69}, "k": 1.2, "b": 0.75, "avg_len": 3.25, "parameters": {}}, and only
  * "terms" is required. The result points into `json` and the arena. Its parameters are not checked.
- * It may also have "weights", "variants": {"fox": ["fix"]} and "match" (src/core/bm25/condition_json.h). Errors are 22023 and 54000. */
+ * It may also have "weights", "scores": false, "variants": {"fox": ["fix"]} and "match"
+ * (src/core/bm25/condition_json.h). Errors are 22023 and 54000. */
 Result<TextQuery> parse_query(std::string_view json, Arena arena);
 std::string_view print_query(const TextQuery &query, Arena arena);
 

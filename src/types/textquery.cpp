@@ -124,8 +124,17 @@ void TextRanker::add_field(std::string_view text, uint32 weight)
 	});
 }
 
+void TextRanker::require_scores() const
+{
+	if (!query_.has_scores)
+		ereport(ERROR, errcode(ERRCODE_FEATURE_NOT_SUPPORTED), errmsg("this text query has no statistics to rank by"),
+				errdetail("Its index cannot count the rows, because Citus keeps them in shards."),
+				errhint("Add the statistics with the aggregate textquery_corpus."));
+}
+
 TextMatch TextRanker::compare(Datum datum, TextForm form)
 {
+	require_scores();
 	TextMatch best = {0, false};
 	if (query_.terms.empty())
 		return best;

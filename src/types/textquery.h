@@ -106,6 +106,9 @@ public:
 	const filter::TextOptions &options() const { return options_; }
 	const bm25::TextScorer &scorer() const { return scorer_; }
 
+	/* Raises an error if the query only matches. */
+	void require_scores() const;
+
 	/* The rest leaves garbage in the current memory context. */
 	TextMatch compare(Datum datum, TextForm form);
 	bool matches(Datum datum, TextForm form);

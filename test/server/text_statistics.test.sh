@@ -41,4 +41,42 @@ must "DROP INDEX mail_body; INSERT INTO mail SELECT -id, 0, 'me too' FROM genera
 	CREATE INDEX mail_body ON mail USING inverted (body text_bm25_ops (parameters = '{\"language\": \"english\", \"tokenizer_version\": 3}'))"
 alike_after "deletions of texts of only stopwords" 10 "DELETE FROM mail WHERE id < 0"
 alike_after "and of others" 10 "DELETE FROM mail WHERE id % 2 = 0"
+
+# ---- tables whose rows are elsewhere ----
+
+use main
+must "CREATE TABLE spread AS SELECT id, CASE id WHEN 1 THEN 'rare' ELSE 'common common' END AS body, '{1:1}/2'::sparsevec AS v
+		FROM generate_series(1, 100) id;
+	CREATE INDEX spread_body ON spread USING inverted (body); CREATE INDEX spread_v ON spread USING inverted (v)"
+# No package has Citus, so this imitates its catalog.
+must "SET allow_system_table_mods = on; CREATE TABLE pg_catalog.pg_dist_partition AS SELECT 'spread'::regclass AS logicalrelid;
+	CREATE UNIQUE INDEX pg_dist_partition_logical_relid_index ON pg_dist_partition (logicalrelid)"
+words="to_textquery('rare common', 'spread_body')"
+while read -r statement; do
+	for plan in enable_seqscan enable_indexscan; do
+		like "$(sql "SET $plan = off; $statement" 2>&1)" 'Citus keeps them in shards.*HINT: .*(textquery|sparsevec)_corpus' \
+			"refused without $plan: $statement"
+	done
+done <<END
+SELECT id FROM spread ORDER BY body <#> $words LIMIT 1
+SELECT id FROM spread ORDER BY body <#> $words::text::textquery LIMIT 1
+SELECT id FROM spread WHERE body @@ websearch_to_textquery('comon', 'spread_body', typos => true)
+SELECT id FROM spread WHERE body @@ websearch_to_textquery('com*', 'spread_body')
+SELECT textquery_counts(plain_textquery('rare'), 'spread_body')
+SELECT sparsevec_idf('{1:1}/2', 'spread_v')
+END
+for plan in enable_seqscan enable_bitmapscan; do
+	is "$(sql "SET $plan = off; SELECT sum(id) FROM spread WHERE body @@ websearch_to_textquery('-common', 'spread_body')
+		UNION ALL SELECT count(*) FROM spread WHERE body @@ $words")" $'1\n100' "matches need no statistics, without $plan"
+done
+is "$(sql "SELECT id FROM spread ORDER BY body <#> (SELECT textquery_corpus(body, $words) FROM spread) LIMIT 1")" 1 "the advice works"
+like "$(sql "ALTER TABLE spread ADD payload jsonb; SELECT payload_count('spread', '{}')" 2>&1)" 'HINT: .*payload_match' \
+	"payloads are not counted in such a table either"
+like "$(sql "SELECT $query")" avg_len "other tables keep their statistics"
+
+must "CREATE FOREIGN DATA WRAPPER nowhere; CREATE SERVER far FOREIGN DATA WRAPPER nowhere;
+	CREATE TABLE parts (id int, body text) PARTITION BY LIST (id); CREATE INDEX parts_body ON parts USING inverted (body);
+	CREATE FOREIGN TABLE far_part PARTITION OF parts DEFAULT SERVER far"
+like "$(sql "SET client_min_messages = notice; SELECT to_textquery('rare', 'parts_body')" 2>&1)" \
+	'leave out the child table "far_part".*textquery_corpus' "a foreign partition is not left out silently"
 done_testing

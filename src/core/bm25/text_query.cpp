@@ -106,10 +106,16 @@ Status read_query_member(const JsonMember &member, Arena arena, TextQuery *query
 		query->avg_len = finite_number(member);
 		return query->avg_len >= 1 ? Status::ok() : refuse_member(member, "it must be a finite number, 1 or more");
 	}
+	if (member.key == "scores") {
+		query->has_scores = member.value.source() == "true";
+		return query->has_scores || member.value.source() == "false"
+				   ? Status::ok()
+				   : refuse_member(member, "it must be true or false");
+	}
 	if (member.key != "k" && member.key != "b")
 		return Status::error(ErrorKind::kInvalidParameter, "a text query has no member \"%s\"",
 							 excerpt_of(member.key).c_str())
-			.hint("The members are terms, variants, match, k, b, avg_len, weights and parameters.");
+			.hint("The members are terms, variants, match, k, b, avg_len, weights, scores and parameters.");
 	(member.key == "k" ? query->k : query->b) = finite_number(member);
 	return std::isnan(finite_number(member)) ? refuse_member(member, "it must be a finite number") : Status::ok();
 }
@@ -191,6 +197,7 @@ void apply_statistics(postings::TextTotals totals, const uint64_t *frequencies, 
 		query->terms[i].idf = std::log1p((documents - frequency + 0.5) / (frequency + 0.5));
 	}
 	query->avg_len = totals.documents > 0 ? std::max(static_cast<double>(totals.tokens) / documents, 1.0) : 0;
+	query->has_scores = true;
 	discount_variants(query->terms);
 }
 
@@ -252,6 +259,7 @@ std::string_view print_query(const TextQuery &query, Arena arena)
 	for (uint32_t i = 0; i < query.weights.count; i++)
 		append_number(json += i == 0 ? R"(, "weights": [)" : ", ", query.weights.of(i));
 	json += query.weights.count > 0 ? "]" : "";
+	json += query.has_scores ? "" : R"(, "scores": false)";
 	json.append(R"(, "parameters": )").append(query.parameters).append("}");
 	return copy_to(arena, json);
 }

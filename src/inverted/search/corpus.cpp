@@ -27,6 +27,7 @@ extern "C" {
 #include "inverted/search/synonyms.h"
 #include "inverted/search/visible_words.h"
 #include "pg/direct_read.h"
+#include "pg/remote_rows.h"
 
 namespace vecext::inverted {
 
@@ -136,10 +137,22 @@ bool has_same_definition(const CorpusPart &parent, const CorpusPart &child)
 							columns);
 }
 
+void notice_left_out(Relation index, Oid child)
+{
+	static Oid noticed = InvalidOid;
+	if (std::exchange(noticed, RelationGetRelid(index)) == RelationGetRelid(index))
+		return;
+	const bool is_foreign = get_rel_relkind(child) == RELKIND_FOREIGN_TABLE;
+	ereport(NOTICE,
+			(errmsg("the statistics of index \"%s\" leave out the child table \"%s\"", RelationGetRelationName(index),
+					get_rel_name(child)),
+			 is_foreign ? errhint("The aggregates textquery_corpus and sparsevec_corpus_idf count foreign rows too.")
+						: errhint("Create an index with the same definition on each child table.")));
+}
+
 /* No catalog links the indexes of an inheritance tree. Null if the child has none like its parent's. */
 Relation open_child_index(const CorpusPart &parent, Relation child, CorpusKind kind)
 {
-	static Oid noticed = InvalidOid;
 	ListCell *cell;
 	foreach (cell, RelationGetIndexList(child)) {
 		Relation index = index_open(lfirst_oid(cell), AccessShareLock);
@@ -150,10 +163,7 @@ Relation open_child_index(const CorpusPart &parent, Relation child, CorpusKind k
 		}
 		index_close(index, NoLock);
 	}
-	if (const Oid named = RelationGetRelid(parent.index); std::exchange(noticed, named) != named)
-		ereport(NOTICE, (errmsg("the statistics of index \"%s\" leave out the child table \"%s\"",
-								RelationGetRelationName(parent.index), RelationGetRelationName(child)),
-						 errhint("Create an index with the same definition on each child table.")));
+	notice_left_out(parent.index, RelationGetRelid(child));
 	return nullptr;
 }
 
@@ -181,8 +191,10 @@ void list_leaves(const CorpusPart &part, CorpusKind kind, ArenaVector<CorpusPart
 	if (part.index->rd_rel->relkind != RELKIND_PARTITIONED_INDEX)
 		return list_with_children(part, kind, leaves);
 	/* Locks the partitions, so that the indexes listed next stay. */
-	find_inheritance_children(RelationGetRelid(part.heap), AccessShareLock);
 	ListCell *cell;
+	foreach (cell, find_inheritance_children(RelationGetRelid(part.heap), AccessShareLock))
+		if (get_rel_relkind(lfirst_oid(cell)) == RELKIND_FOREIGN_TABLE)
+			notice_left_out(part.index, lfirst_oid(cell));
 	foreach (cell, find_inheritance_children(RelationGetRelid(part.index), NoLock)) {
 		const CorpusPart child = open_corpus_part(lfirst_oid(cell), kind);
 		if (kind == CorpusKind::kTexts)
@@ -248,6 +260,15 @@ CorpusPart open_permitted(Oid index, CorpusKind kind)
 	return part;
 }
 
+void refuse_shards(const CorpusPart &part, const char *hint)
+{
+	if (pg::is_sharded_by_citus(RelationGetRelid(part.heap)))
+		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+						errmsg("index \"%s\" does not have the rows of table \"%s\"",
+							   RelationGetRelationName(part.index), RelationGetRelationName(part.heap)),
+						errdetail("Citus keeps them in shards."), errhint("%s", hint)));
+}
+
 /* A restart counts some words twice, which only favours them a little. */
 Status find_index_words(Relation index, const MetaPage &meta, const postings::WordFilter &filter,
 						postings::WordSet *found)
@@ -287,6 +308,8 @@ void find_all_words(const CorpusPart &part, const postings::WordFilter &filter, 
 void add_corpus_frequencies(Oid index, CorpusKind kind, Snapshot snapshot, TermCensus *counts)
 {
 	const CorpusPart part = open_permitted(index, kind);
+	refuse_shards(part, kind == CorpusKind::kTexts ? "Use the aggregate textquery_corpus."
+												   : "Use the aggregate sparsevec_corpus_idf.");
 	if (may_select_indexed(part))
 		pg::report_direct_read(part.heap, columns_read_by(part.index));
 	with_leaves(part, kind, [&](std::span<const CorpusPart> leaves) {
@@ -300,7 +323,8 @@ CorpusDescription describe_corpus(Oid index)
 {
 	const CorpusPart part = open_permitted(index, CorpusKind::kTexts);
 	const CorpusDescription description = {text_parameters(part.index), field_weights(part.index),
-										   synonyms_of(part.index) != nullptr, hides_rows(part)};
+										   synonyms_of(part.index) != nullptr, hides_rows(part),
+										   pg::is_sharded_by_citus(RelationGetRelid(part.heap))};
 	close_corpus_part(part);
 	return description;
 }
@@ -316,6 +340,7 @@ void add_corpus_synonyms(Oid index, bm25::WebQuery &query)
 void find_corpus_words(Oid index, const postings::WordFilter &filter, postings::WordSet *found)
 {
 	const CorpusPart part = open_permitted(index, CorpusKind::kTexts);
+	refuse_shards(part, "Search without typos and prefixes, and rank with the aggregate textquery_corpus.");
 	if (!hides_rows(part))
 		return find_all_words(part, filter, found);
 	if (may_select_indexed(part)) {

@@ -99,7 +99,7 @@ struct StatementCounts {
 	Viewpoint viewpoint;
 	char *parameters; /* of an index of texts; null until they were read */
 	bm25::FieldWeights weights;
-	bool has_synonyms, hides_rows;
+	bool has_synonyms, hides_rows, is_sharded;
 	RecentQueries recent;
 	postings::TextTotals totals;
 	HTAB *terms; /* of TermCount; null until the index was read */
@@ -213,11 +213,15 @@ const uint64_t *frequencies_of(StatementCounts *counts, std::span<const bm25::We
 	return frequencies;
 }
 
+/* Matches need no statistics, so a query for a sharded table fails only when it is to rank. */
 void add_statistics(StatementCounts *counts, bm25::TextQuery *query)
 {
+	query->weights = counts->weights;
+	query->has_scores = !counts->is_sharded;
+	if (counts->is_sharded)
+		return;
 	const uint64_t *frequencies = frequencies_of(counts, query->terms);
 	types::run_in_core([&] { bm25::apply_statistics(counts->totals, frequencies, query); });
-	query->weights = counts->weights;
 }
 
 void close_word(Oid index, bm25::WebQuery &web, bm25::OpenWord &word)
@@ -268,6 +272,7 @@ Datum query_of_call(FunctionCallInfo fcinfo, const QueryForm &form)
 		const CorpusDescription model = describe_corpus(counts->index);
 		counts->has_synonyms = model.has_synonyms;
 		counts->hides_rows = model.hides_rows;
+		counts->is_sharded = model.is_sharded;
 		counts->weights = model.weights;
 		counts->parameters =
 			MemoryContextStrdup(counts->owner, pnstrdup(model.parameters.data(), model.parameters.size()));

@@ -54,6 +54,8 @@ SearchQuery::SearchQuery(Relation index, NullableDatum query)
 	  terms_(value_.vector), has_other_tokens_(ranker_ != nullptr && !fits_query(index, ranker_->query())),
 	  has_fields_(field_weights(index).count > 0), datum_(query.value)
 {
+	if (ranker_ != nullptr)
+		ranker_->require_scores();
 }
 
 bool SearchQuery::has_bounds(const MetaPage &meta) const

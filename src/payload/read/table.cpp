@@ -16,6 +16,7 @@ extern "C" {
 
 #include "payload/jsonb_view.h"
 #include "pg/error.h"
+#include "pg/remote_rows.h"
 #include "pg/storage/shortcuts.h"
 
 namespace vecext::payload {
@@ -42,7 +43,7 @@ bool serves_snapshot(Relation index)
 bool is_readable_heap(Relation table)
 {
 	return pg::is_heap(table) && RelationIsScannable(table) && !RELATION_IS_OTHER_TEMP(table) &&
-		   (RelationIsPermanent(table) || !RecoveryInProgress());
+		   (RelationIsPermanent(table) || !RecoveryInProgress()) && !pg::is_sharded_by_citus(RelationGetRelid(table));
 }
 
 bool may_select(Oid table)
