@@ -39,7 +39,8 @@ List *texts_in(const JsonbValue *array, const char *member)
 const char *schema_of_types()
 {
 	SPI_connect();
-	SPI_execute("SELECT pronamespace FROM pg_catalog.pg_proc WHERE proname = 'point_id_in' AND probin IS NOT NULL",
+	SPI_execute("SELECT pronamespace FROM pg_catalog.pg_proc "
+				"WHERE proname OPERATOR(pg_catalog.=) 'point_id_in' AND probin IS NOT NULL",
 				true, 1);
 	if (SPI_processed == 0)
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_OBJECT), errmsg("this database lacks the types of a collection"),

@@ -7,18 +7,15 @@ extern "C" {
 #include "access/detoast.h"
 #include "access/heapam.h"
 #include "catalog/index.h"
-#include "catalog/pg_language.h"
-#include "catalog/pg_proc.h"
 #include "executor/executor.h"
 #include "optimizer/optimizer.h"
 #include "storage/procarray.h"
-#include "utils/builtins.h"
-#include "utils/syscache.h"
 }
 
 #include "hnsw/pages/indexed_value.h"
 #include "hnsw/pages/pages.h"
 #include "pages/buffer_reuse.h"
+#include "pg/index_code.h"
 #include "pg/injection.h"
 #include "pg/storage/toast.h"
 
@@ -188,38 +185,6 @@ uint32 marks_without_rows(Relation table, Relation index, uint32 marks, BufferAc
 	return review.unmet;
 }
 
-bool is_unsafe_function(Oid id, void *)
-{
-	HeapTuple tuple = SearchSysCache1(PROCOID, ObjectIdGetDatum(id));
-	if (!HeapTupleIsValid(tuple))
-		return true;
-	const auto *function = reinterpret_cast<Form_pg_proc>(GETSTRUCT(tuple));
-	const bool compiled = function->prolang == INTERNALlanguageId || function->prolang == ClanguageId;
-	const bool safe = compiled && function->proparallel == PROPARALLEL_SAFE;
-	ReleaseSysCache(tuple);
-	return !safe;
-}
-
-bool calls_unsafe_function(Node *node, void *)
-{
-	return node != nullptr &&
-		   (IsA(node, CoerceToDomain) || check_functions_in_node(node, is_unsafe_function, nullptr) ||
-			pg::walk_expression(node, calls_unsafe_function, nullptr));
-}
-
-/* A user's function may fail in a parallel worker or under autovacuum's empty search_path, and
- * then the table would never be vacuumed. The stored trees are read because simplifying them
- * already runs such functions. */
-bool runs_user_code(Relation index)
-{
-	const auto is_unsafe = [index](AttrNumber column) {
-		bool is_null;
-		const Datum tree = SysCacheGetAttr(INDEXRELID, index->rd_indextuple, column, &is_null);
-		return !is_null && calls_unsafe_function(static_cast<Node *>(stringToNode(TextDatumGetCString(tree))), nullptr);
-	};
-	return is_unsafe(Anum_pg_index_indexprs) || is_unsafe(Anum_pg_index_indpred);
-}
-
 template <class Change> void change_marks(Relation index, Change change)
 {
 	change_meta(index, false, [&](MetaPage &meta) {
@@ -237,7 +202,9 @@ void clear_stale_marks(Relation index, BufferAccessStrategy strategy)
 	if (marks == 0 || pg::snapshots_expire())
 		return;
 	Relation table = table_open(index->rd_index->indrelid, AccessShareLock);
-	if (pg::is_heap(table) && !runs_user_code(index)) {
+	/* A user's function may fail in a parallel worker or under autovacuum's empty search_path, and
+	 * then the table would never be vacuumed. */
+	if (pg::is_heap(table) && pg::user_code_of(index).is_empty()) {
 		change_marks(index, [marks](uint32 bits) { return bits | marks << kDoubtShift; });
 		const uint32 stale = marks_without_rows(table, index, marks, strategy);
 		PAUSE_POINT("marks reviewed");

@@ -10,7 +10,6 @@ extern "C" {
 #include "catalog/index.h"
 #include "catalog/pg_authid_d.h"
 #include "utils/acl.h"
-#include "utils/guc.h"
 #include "utils/lsyscache.h"
 }
 
@@ -58,20 +57,15 @@ InspectedIndex open_inspected(Oid index_oid, LOCKMODE lock, const IndexMethod &m
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE), errmsg("could not open parent table of index \"%s\"",
 																 RelationGetRelationName(inspected.index))));
 
-	GetUserIdAndSecContext(&inspected.user, &inspected.security_context);
-	SetUserIdAndSecContext(inspected.heap->rd_rel->relowner,
-						   inspected.security_context | SECURITY_RESTRICTED_OPERATION);
-	inspected.settings_level = NewGUCNestLevel();
-	pg::restrict_search_path();
+	inspected.as_owner = pg::become_owner(inspected.heap, inspected.index);
 	return inspected;
 }
 
 void close_inspected(const InspectedIndex &inspected)
 {
-	AtEOXact_GUC(false, inspected.settings_level);
-	SetUserIdAndSecContext(inspected.user, inspected.security_context);
 	relation_close(inspected.index, NoLock);
 	table_close(inspected.heap, NoLock);
+	pg::stop_being_owner(inspected.as_owner);
 }
 
 Relation open_to_merge(Oid relid, const IndexMethod &method)

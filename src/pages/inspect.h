@@ -3,13 +3,12 @@
  * hnsw_check and inverted_stats.
  *
  * They may be called by the owner of the index and by members of
- * pg_read_all_stats. Expressions and predicates of an index run as the table's
- * owner and restricted, as in VACUUM, so that a superuser who inspects someone's
- * index does not run that person's code as superuser.
+ * pg_read_all_stats. They run as the table's owner (pg/as_owner.h).
  */
 #pragma once
 
 #include "pages/index_method.h"
+#include "pg/as_owner.h"
 
 namespace vecext::pages {
 
@@ -17,10 +16,7 @@ struct InspectedIndex {
 	Relation heap;
 	Relation index;
 	LOCKMODE lock;
-	/* To be restored by close_inspected(). */
-	Oid user;
-	int security_context;
-	int settings_level;
+	pg::OwnerScope *as_owner;
 };
 
 /* Locks table and index and checks kind, ownership and validity. */

@@ -28,6 +28,7 @@ PGDLLEXPORT void vecext_loader_main(Datum argument);
 #include "pages/locks.h"
 #include "pages/merge_worker.h"
 #include "pages/placed_files.h"
+#include "pg/as_owner.h"
 #include "pg/storage/buffer_pool.h"
 
 namespace vecext::pages {
@@ -328,7 +329,7 @@ void vecext_loader_main(Datum argument)
 	pqsignal(SIGTERM, die);
 	pqsignal(SIGHUP, SIG_IGN);
 	BackgroundWorkerUnblockSignals();
-	BackgroundWorkerInitializeConnectionByOid(DatumGetObjectId(argument), InvalidOid, 0);
+	vecext::pg::connect_worker(DatumGetObjectId(argument));
 	vecext::pages::visit_database();
 	proc_exit(0);
 }

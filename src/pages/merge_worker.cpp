@@ -37,6 +37,7 @@ PGDLLEXPORT void vecext_merge_worker_main(Datum argument);
 }
 
 #include "pages/locks.h"
+#include "pg/as_owner.h"
 
 namespace vecext::pages {
 
@@ -281,7 +282,7 @@ void vecext_merge_worker_main(Datum)
 	pqsignal(SIGTERM, die);
 	pqsignal(SIGHUP, SIG_IGN);
 	BackgroundWorkerUnblockSignals();
-	BackgroundWorkerInitializeConnectionByOid(order.database, InvalidOid, 0);
+	vecext::pg::connect_worker(order.database);
 	/* A crash repeats a merge that was not flushed: nothing is lost by not waiting. */
 	SetConfigOption("synchronous_commit", "off", PGC_USERSET, PGC_S_SESSION);
 	this_worker.is_nice = !order.is_urgent;

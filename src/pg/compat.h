@@ -353,12 +353,16 @@ inline void disable_index_path([[maybe_unused]] IndexPath *path)
 #endif
 }
 
-/* Keeps names in functions that we call on behalf of a table's owner from being
- * found in the caller's schemas. Before 17 that is left to the functions. */
-inline void restrict_search_path()
+/* Whether the functions of an index find only the names of pg_catalog while it is built. */
+inline constexpr bool kBuildsRestrictPath = PG_VERSION_NUM >= 170000;
+
+/* Whether `member` has the privileges of `role`, or can get them. Before 16, CREATEROLE can join any ordinary role. */
+inline bool can_act_as(Oid member, Oid role)
 {
-#if PG_VERSION_NUM >= 170000
-	RestrictSearchPath();
+#if PG_VERSION_NUM >= 160000
+	return has_privs_of_role(member, role) || member_can_set_role(member, role) || is_admin_of_role(member, role);
+#else
+	return is_member_of_role(member, role) || (has_createrole_privilege(member) && !superuser_arg(role));
 #endif
 }
 

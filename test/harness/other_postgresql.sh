@@ -11,7 +11,8 @@
 server_suites=(regress pgtap alias compare_postgres extension_upgrade filtered_scan filtered_scan_recheck name_clashes
 	condition_property
 	hnsw_build hnsw_concurrently hnsw_copy_pauses hnsw_crash hnsw_helpers hnsw_reads hnsw_standby hnsw_update
-	inverted_churn inverted_pauses inverted_recovery multivec_recovery payload_facet text_recovery text_search vecquery)
+	inverted_churn inverted_pauses inverted_recovery multivec_recovery owner_rights payload_facet text_recovery text_search
+	vecquery)
 [ -z "${SERVER_SUITES:-}" ] || read -ra server_suites <<<"$SERVER_SUITES"
 sidecar_suites=(compare_qdrant server_manual sidecar_backup sidecar_crash cluster_replicas cluster_sql cluster_sql_faults
 	attached_tables)

@@ -24,6 +24,7 @@ PGDLLEXPORT void vecext_recall_worker_main(Datum argument);
 #include "hnsw/copy/build.h"
 #include "hnsw/recall/schedule.h"
 #include "pages/merge_worker.h"
+#include "pg/as_owner.h"
 
 namespace vecext::hnsw {
 
@@ -161,7 +162,7 @@ void vecext_recall_worker_main(Datum)
 	if (!take_measuring_turn())
 		proc_exit(0);
 	before_shmem_exit(end_turn_at_exit, BoolGetDatum(order.sweeps));
-	BackgroundWorkerInitializeConnectionByOid(order.database, InvalidOid, 0);
+	vecext::pg::connect_worker(order.database);
 	vecext::pages::lower_own_priority();
 	/* Its scans must neither make an unused index look used, nor conflict with serializable transactions. */
 	constexpr const char *kSettings[][2] = {{"track_counts", "off"},

@@ -22,6 +22,7 @@ PGDLLEXPORT void vecext_copy_follower_main(Datum argument);
 #include "hnsw/copy/build.h"
 #include "hnsw/copy/replay.h"
 #include "pages/merge_worker.h"
+#include "pg/as_owner.h"
 
 namespace vecext::hnsw {
 
@@ -152,7 +153,7 @@ void vecext_copy_follower_main(Datum argument)
 	const Oid database = DatumGetObjectId(argument);
 	if (copy_directory() != nullptr && replace_followed(InvalidOid, database)) {
 		before_shmem_exit(stop_following, argument);
-		BackgroundWorkerInitializeConnectionByOid(database, InvalidOid, 0);
+		vecext::pg::connect_worker(database);
 		follow_copies();
 	}
 	proc_exit(0);

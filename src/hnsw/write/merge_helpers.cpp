@@ -22,6 +22,7 @@ PGDLLEXPORT void vecext_merge_helper_main(Datum argument);
 
 #include "hnsw/pages/pending.h"
 #include "pages/merge_worker.h"
+#include "pg/as_owner.h"
 
 namespace vecext::hnsw {
 
@@ -255,7 +256,7 @@ void vecext_merge_helper_main(Datum)
 	/* The merge may be over by now. */
 	dsm_segment *segment = dsm_attach(order.board);
 	if (segment != nullptr && !board_in(segment)->is_closed()) {
-		BackgroundWorkerInitializeConnectionByOid(order.database, InvalidOid, 0);
+		vecext::pg::connect_worker(order.database);
 		serve_turns(*board_in(segment), order);
 	}
 	proc_exit(0);

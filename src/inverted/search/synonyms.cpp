@@ -73,7 +73,7 @@ void read_synonyms(Relation index, const char *name, bm25::WebQuery &query)
 	const TextLookup lookup(index);
 	const char *statement =
 		psprintf("SELECT %s, %s FROM %s WHERE %s LIMIT %d", words, list_column(table, "also_finds", Need::kOptional),
-				 quoted_name(table), lookup.matches(words), kMostSynonymEntries + 1);
+				 quoted_name(table), lookup.matches(words, TEXTARRAYOID), kMostSynonymEntries + 1);
 	bm25::TextQuery keys = {.terms = {}, .parameters = text_parameters(index)};
 	types::run_in_core([&] { keys.terms = query.synonym_keys(); });
 	if (keys.terms.empty())

@@ -20,16 +20,21 @@ const char *quoted_name(Oid relation)
 	return quote_qualified_identifier(get_namespace_name(get_rel_namespace(relation)), get_rel_name(relation));
 }
 
-TextLookup::TextLookup(Relation index)
+TextLookup::TextLookup(Relation index) : family_(index->rd_opfamily[0])
 {
 	const Oid schema = get_func_namespace(index_getprocid(index, 1, kTraitsProc));
 	type_ = GetSysCacheOid2(TYPENAMENSP, Anum_pg_type_oid, CStringGetDatum("textquery"), ObjectIdGetDatum(schema));
 	schema_ = quote_identifier(get_namespace_name(schema));
 }
 
-const char *TextLookup::matches(const char *texts) const
+/* The operand has the exact type of one of our operators, so that no overload fits better. */
+const char *TextLookup::matches(const char *texts, Oid type) const
 {
-	return psprintf("(%s) OPERATOR(%s.@@) $1", texts, schema_);
+	const Oid base = getBaseType(type);
+	const bool has_operator = OidIsValid(get_opfamily_member(family_, base, type_, kOverlapStrategy));
+	const Oid nearest = type_is_array(base) ? TEXTARRAYOID : TEXTOID;
+	return psprintf("(%s)::%s OPERATOR(%s.@@) $1", texts, format_type_be_qualified(has_operator ? base : nearest),
+					schema_);
 }
 
 const SPITupleTable *TextLookup::begin(const char *statement, const bm25::TextQuery &query) const

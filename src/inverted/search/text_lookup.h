@@ -22,8 +22,8 @@ public:
 	/* Any index of texts, which tells where the extension is. */
 	explicit TextLookup(Relation index);
 
-	/* The SQL for: texts @@ $1. */
-	const char *matches(const char *texts) const;
+	/* The SQL for: texts @@ $1. `type` is that of the texts. */
+	const char *matches(const char *texts, Oid type) const;
 
 	/* Calls visit(row, columns) for each row, in a memory context that ends with this call. */
 	template <class Visit> void run(const char *statement, const bm25::TextQuery &query, Visit visit) const
@@ -40,7 +40,7 @@ public:
 private:
 	const SPITupleTable *begin(const char *statement, const bm25::TextQuery &query) const;
 
-	Oid type_;
+	Oid family_, type_;
 	const char *schema_;
 };
 

@@ -7,7 +7,9 @@
 
 extern "C" {
 #include "nodes/makefuncs.h"
+#include "nodes/nodeFuncs.h"
 #include "utils/builtins.h"
+#include "utils/lsyscache.h"
 #include "utils/ruleutils.h"
 }
 
@@ -23,8 +25,14 @@ constexpr size_t kMostProbes = 256;
 
 const char *statement_for_one_row(const CorpusPart &part, const TextLookup &lookup)
 {
-	const char *statement = psprintf("SELECT FROM %s WHERE %s", quoted_name(RelationGetRelid(part.heap)),
-									 lookup.matches(pg_get_indexdef_columns(RelationGetRelid(part.index), false)));
+	const Oid table = RelationGetRelid(part.heap);
+	const AttrNumber column = part.index->rd_index->indkey.values[0];
+	const Oid type = column != InvalidAttrNumber
+						 ? get_atttype(table, column)
+						 : exprType(static_cast<Node *>(linitial(RelationGetIndexExpressions(part.index))));
+	const char *statement =
+		psprintf("SELECT FROM %s WHERE %s", quoted_name(table),
+				 lookup.matches(pg_get_indexdef_columns(RelationGetRelid(part.index), false), type));
 	if (List *predicate = RelationGetIndexPredicate(part.index); predicate != NIL) {
 		List *context = deparse_context_for(RelationGetRelationName(part.heap), RelationGetRelid(part.heap));
 		statement = psprintf(

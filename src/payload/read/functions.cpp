@@ -76,12 +76,14 @@ void check_key_type(const PayloadTable &table, Oid type)
 					   RelationGetRelationName(table.relation()), format_type_be(key)));
 }
 
-/* The executor applies privileges and row-level security. The aggregate is in the schema of `function`. */
+/* The executor applies privileges and row-level security. The aggregate is in the schema of `function`.
+ * Its arguments have the exact types, so that no overload fits better. */
 Datum facet_by_aggregate(const PayloadIndex &index, uint32 limit, Oid function)
 {
 	const Oid table = index.relation->rd_index->indrelid;
 	const char *query =
-		psprintf("SELECT %s.payload_facet(%s, %s, '%s', %u) FROM ONLY %s",
+		psprintf("SELECT %s.payload_facet(%s::pg_catalog.jsonb, %s::pg_catalog.text, '%s'::pg_catalog.text, %u) "
+				 "FROM ONLY %s",
 				 quote_identifier(get_namespace_name(get_func_namespace(function))),
 				 quote_identifier(get_attname(table, index.column(), false)), quote_literal_cstr(index.path),
 				 filter::name_of(index.field.type), limit,
