@@ -25,6 +25,8 @@ COMMENT ON FUNCTION vecext_check_names() IS 'warns of objects whose uses could g
 DO $$
 BEGIN
 	-- REASSIGN OWNED cannot give an event trigger to an ordinary role, so they go to the superuser of initdb.
+	-- So does their function, whose owner could otherwise replace it and have every superuser run it.
+	EXECUTE pg_catalog.concat('ALTER FUNCTION vecext_guard_command() OWNER TO ', 10::pg_catalog.regrole);
 	EXECUTE pg_catalog.concat('ALTER EVENT TRIGGER vecext_command_start OWNER TO ', 10::pg_catalog.regrole);
 	EXECUTE pg_catalog.concat('ALTER EVENT TRIGGER vecext_command_end OWNER TO ', 10::pg_catalog.regrole);
 	PERFORM vecext_check_names();

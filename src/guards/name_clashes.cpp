@@ -20,6 +20,7 @@ extern "C" {
 #include "executor/spi.h"
 #include "miscadmin.h"
 #include "parser/parse_func.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
 #include "utils/guc.h"
@@ -29,6 +30,7 @@ extern "C" {
 }
 
 #include "guards/namesakes.h"
+#include "pg/configured_paths.h"
 #include "pg/settings.h"
 
 namespace vecext::guards {
@@ -90,27 +92,31 @@ Resolvable read_resolvable(Oid catalog, Oid id)
 	return object;
 }
 
-/* The session's own path, followed by the one that it began with. A dump is restored with an empty path. */
-List *searched_schemas()
+/* ConfiguredPaths: those of all logins, the session's own, and the one that it began with. A dump is restored with an
+ * empty path, and a migration may run as another role than the application. */
+List *searched_paths()
 {
-	List *schemas = fetch_search_path(false);
-	List *names = NIL;
-	if (!SplitIdentifierString(pstrdup(GetConfigOptionResetString("search_path")), ',', &names))
-		return schemas;
-	for (int i = 0; i < list_length(names); i++) {
-		const auto *name = static_cast<const char *>(list_nth(names, i));
-		const Oid schema =
-			get_namespace_oid(strcmp(name, "$user") == 0 ? GetUserNameFromId(GetUserId(), false) : name, true);
-		if (OidIsValid(schema))
-			schemas = list_append_unique_oid(schemas, schema);
+	List *paths = pg::configured_paths();
+	for (const char *setting : {pstrdup(namespace_search_path), pstrdup(GetConfigOptionResetString("search_path"))}) {
+		auto *path = static_cast<pg::ConfiguredPath *>(palloc0(sizeof(pg::ConfiguredPath)));
+		path->setting = setting;
+		paths = lappend(paths, path);
 	}
-	return schemas;
+	return paths;
 }
 
-int place_in_path(const List *path, Oid schema)
+/* -1 if the path lacks the schema. In a path for all roles, "$user" stands for the schema of any role. */
+int place_in_path(const pg::ConfiguredPath &path, Oid schema)
 {
-	for (int i = 0; i < list_length(path); i++)
-		if (list_nth_oid(path, i) == schema)
+	const char *wanted = get_namespace_name(schema);
+	List *names = NIL;
+	if (wanted == nullptr || !SplitIdentifierString(pstrdup(path.setting), ',', &names))
+		return -1;
+	const Oid role = get_role_oid(wanted, true);
+	const bool is_of_user = OidIsValid(role) && (!OidIsValid(path.role) || path.role == role);
+	for (int i = 0; i < list_length(names); i++)
+		if (const auto *name = static_cast<const char *>(list_nth(names, i));
+			strcmp(name, "$user") == 0 ? is_of_user : strcmp(name, wanted) == 0)
 			return i;
 	return -1;
 }
@@ -180,7 +186,7 @@ bool has_same_parameters(const Resolvable &ours, const Resolvable &theirs, int c
 	return true;
 }
 
-bool takes_uses(const Resolvable &ours, const Resolvable &theirs, const List *path)
+bool takes_uses_on(const pg::ConfiguredPath &path, const Resolvable &ours, const Resolvable &theirs)
 {
 	const int our_place = place_in_path(path, ours.schema), their_place = place_in_path(path, theirs.schema);
 	if (ours.schema != theirs.schema && (our_place < 0 || their_place < 0))
@@ -195,20 +201,22 @@ bool takes_uses(const Resolvable &ours, const Resolvable &theirs, const List *pa
 	return false;
 }
 
-/* A type is hidden only by an earlier schema of the path, so other schemas are left out. */
-List *namesakes_of(const Resolvable &object, const List *path)
+bool takes_uses(const Resolvable &ours, const Resolvable &theirs, const List *paths)
+{
+	for (int i = 0; i < list_length(paths); i++)
+		if (takes_uses_on(*static_cast<const pg::ConfiguredPath *>(list_nth(paths, i)), ours, theirs))
+			return true;
+	return false;
+}
+
+/* An array type follows its element. */
+List *namesakes_of(const Resolvable &object)
 {
 	if (object.address.classId == ProcedureRelationId)
 		return functions_named(NameStr(object.name));
 	if (object.address.classId == OperatorRelationId)
 		return operators_named(NameStr(object.name));
-	List *types = NIL;
-	for (int i = 0; i < list_length(path) && !OidIsValid(get_element_type(object.address.objectId)); i++) {
-		const Oid type = type_named(NameStr(object.name), list_nth_oid(path, i));
-		if (OidIsValid(type))
-			types = lappend_oid(types, type);
-	}
-	return types;
+	return OidIsValid(get_element_type(object.address.objectId)) ? NIL : types_named(NameStr(object.name));
 }
 
 const char *describe_resolvable(const Resolvable &object)
@@ -218,12 +226,12 @@ const char *describe_resolvable(const Resolvable &object)
 }
 
 /* `object` can be the extension's or the application's. */
-void report_clashes(int level, Oid extension, Oid catalog, Oid id, const List *path)
+void report_clashes(int level, Oid extension, Oid catalog, Oid id, const List *paths)
 {
 	const Resolvable object = read_resolvable(catalog, id);
 	if (is_pgvector_name(NameStr(object.name)))
 		return;
-	const List *namesakes = namesakes_of(object, path);
+	const List *namesakes = namesakes_of(object);
 	if (list_length(namesakes) < 2)
 		return;
 	const bool is_ours = is_member(extension, catalog, id);
@@ -233,7 +241,7 @@ void report_clashes(int level, Oid extension, Oid catalog, Oid id, const List *p
 			continue;
 		const Resolvable other = read_resolvable(catalog, other_id);
 		const Resolvable &ours = is_ours ? object : other, &theirs = is_ours ? other : object;
-		if (takes_uses(ours, theirs, path))
+		if (takes_uses(ours, theirs, paths))
 			ereport(level,
 					(errcode(ERRCODE_DUPLICATE_OBJECT),
 					 errmsg("%s clashes with vecext's %s", describe_resolvable(theirs), describe_resolvable(ours)),
@@ -253,6 +261,26 @@ void refuse_replacement(Oid extension, Oid function)
 						errhint("Give yours another name.")));
 }
 
+/* A further parameter with a default makes even the exact calls of a function ambiguous. An ordinary role could stop
+ * vecextd that way, so no setting allows it. */
+void refuse_blocking(Oid extension, Oid function)
+{
+	const Resolvable theirs = read_resolvable(ProcedureRelationId, function);
+	if (theirs.required == theirs.declared || superuser())
+		return;
+	const List *namesakes = functions_named(NameStr(theirs.name));
+	for (int i = 0; i < list_length(namesakes); i++) {
+		const Resolvable ours = read_resolvable(ProcedureRelationId, list_nth_oid(namesakes, i));
+		if (ours.schema == theirs.schema && theirs.required <= ours.declared && ours.declared < theirs.declared &&
+			has_same_parameters(ours, theirs, ours.declared) &&
+			is_member(extension, ProcedureRelationId, ours.address.objectId))
+			ereport(ERROR, (errcode(ERRCODE_DUPLICATE_OBJECT),
+							errmsg("%s would make each call of vecext's %s ambiguous", describe_resolvable(theirs),
+								   describe_resolvable(ours)),
+							errhint("Give yours another name, or another schema.")));
+	}
+}
+
 bool gives_name(const Node *command)
 {
 	return !IsA(command, AlterOwnerStmt) && !IsA(command, AlterFunctionStmt) && !IsA(command, AlterOperatorStmt) &&
@@ -270,9 +298,9 @@ void define_name_clashes()
 
 void refuse_name_clashes(Oid extension, const Node *command)
 {
-	if (allows_name_clashes || !gives_name(command))
+	if (!gives_name(command))
 		return;
-	const List *path = searched_schemas();
+	const List *paths = searched_paths();
 	if (SPI_connect() != SPI_OK_CONNECT ||
 		SPI_execute("SELECT classid, objid FROM pg_catalog.pg_event_trigger_ddl_commands()", true, 0) != SPI_OK_SELECT)
 		elog(ERROR, "the objects of the command cannot be listed");
@@ -281,10 +309,14 @@ void refuse_name_clashes(Oid extension, const Node *command)
 		const Oid catalog =
 			DatumGetObjectId(SPI_getbinval(SPI_tuptable->vals[row], SPI_tuptable->tupdesc, 1, &is_null));
 		const Oid id = DatumGetObjectId(SPI_getbinval(SPI_tuptable->vals[row], SPI_tuptable->tupdesc, 2, &is_null));
+		if (catalog == ProcedureRelationId)
+			refuse_blocking(extension, id);
+		if (allows_name_clashes)
+			continue;
 		if (IsA(command, CreateFunctionStmt))
 			refuse_replacement(extension, id);
 		if (is_resolved_by_name(catalog))
-			report_clashes(ERROR, extension, catalog, id, path);
+			report_clashes(ERROR, extension, catalog, id, paths);
 	}
 	SPI_finish();
 }
@@ -293,7 +325,7 @@ void refuse_name_clashes(Oid extension, const Node *command)
 VECEXT_FUNCTION(vecext_check_names)
 {
 	const Oid extension = getExtensionOfObject(ProcedureRelationId, fcinfo->flinfo->fn_oid);
-	const List *path = searched_schemas();
+	const List *paths = searched_paths();
 	ScanKeyData keys[2];
 	ScanKeyInit(&keys[0], Anum_pg_depend_refclassid, BTEqualStrategyNumber, F_OIDEQ,
 				ObjectIdGetDatum(ExtensionRelationId));
@@ -303,7 +335,7 @@ VECEXT_FUNCTION(vecext_check_names)
 	while (HeapTuple tuple = systable_getnext(scan)) {
 		const auto *row = reinterpret_cast<Form_pg_depend>(GETSTRUCT(tuple));
 		if (row->deptype == DEPENDENCY_EXTENSION && is_resolved_by_name(row->classid))
-			report_clashes(WARNING, extension, row->classid, row->objid, path);
+			report_clashes(WARNING, extension, row->classid, row->objid, paths);
 	}
 	systable_endscan(scan);
 	table_close(dependencies, AccessShareLock);

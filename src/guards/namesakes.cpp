@@ -10,6 +10,7 @@ extern "C" {
 #include "catalog/dependency.h"
 #include "catalog/pg_operator.h"
 #include "catalog/pg_proc.h"
+#include "catalog/pg_type.h"
 #include "utils/catcache.h"
 #include "utils/syscache.h"
 }
@@ -70,6 +71,11 @@ List *functions_named(const char *name)
 List *operators_named(const char *name)
 {
 	return objects_named<Form_pg_operator>(OPERNAMENSP, name);
+}
+
+List *types_named(const char *name)
+{
+	return objects_named<Form_pg_type>(TYPENAMENSP, name);
 }
 
 } /* namespace vecext::guards */

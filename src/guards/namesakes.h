@@ -15,5 +15,6 @@ bool is_pgvector_name(const char *name);
 /* The OIDs of the functions or operators with this name, in all schemas. */
 List *functions_named(const char *name);
 List *operators_named(const char *name);
+List *types_named(const char *name);
 
 } /* namespace vecext::guards */

@@ -43,7 +43,7 @@ void check_permission(Oid index)
 
 } /* namespace */
 
-InspectedIndex open_inspected(Oid index_oid, LOCKMODE lock, const IndexMethod &method)
+InspectedIndex open_described(Oid index_oid, const IndexMethod &method, LOCKMODE lock)
 {
 	InspectedIndex inspected = {};
 	inspected.lock = lock;
@@ -56,7 +56,12 @@ InspectedIndex open_inspected(Oid index_oid, LOCKMODE lock, const IndexMethod &m
 	if (inspected.heap == nullptr || heap_oid != IndexGetRelation(index_oid, false))
 		ereport(ERROR, (errcode(ERRCODE_UNDEFINED_TABLE), errmsg("could not open parent table of index \"%s\"",
 																 RelationGetRelationName(inspected.index))));
+	return inspected;
+}
 
+InspectedIndex open_inspected(Oid index_oid, LOCKMODE lock, const IndexMethod &method)
+{
+	InspectedIndex inspected = open_described(index_oid, method, lock);
 	inspected.as_owner = pg::become_owner(inspected.heap, inspected.index);
 	return inspected;
 }
@@ -65,7 +70,8 @@ void close_inspected(const InspectedIndex &inspected)
 {
 	relation_close(inspected.index, NoLock);
 	table_close(inspected.heap, NoLock);
-	pg::stop_being_owner(inspected.as_owner);
+	if (inspected.as_owner != nullptr)
+		pg::stop_being_owner(inspected.as_owner);
 }
 
 Relation open_to_merge(Oid relid, const IndexMethod &method)

@@ -16,10 +16,14 @@ struct InspectedIndex {
 	Relation heap;
 	Relation index;
 	LOCKMODE lock;
-	pg::OwnerScope *as_owner;
+	pg::OwnerScope *as_owner; /* null after open_described() */
 };
 
-/* Locks table and index and checks kind, ownership and validity. */
+/* Locks table and index and checks kind, ownership and validity. The caller must not read the index's expressions or
+ * its predicate, because that can run the owner's functions. */
+InspectedIndex open_described(Oid index, const IndexMethod &method, LOCKMODE lock = AccessShareLock);
+
+/* The same as the table's owner, so that those may run. Finding a safe path for a user's function takes milliseconds. */
 InspectedIndex open_inspected(Oid index, LOCKMODE lock, const IndexMethod &method);
 
 /* Restores the user and closes; the locks stay until the transaction ends. */

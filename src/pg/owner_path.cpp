@@ -1,19 +1,13 @@
 /*
  * owner_path.cpp: see owner_path.h.
  */
-#include <string_view>
-
 #include "pg/owner_path.h"
 
 extern "C" {
-#include "access/genam.h"
-#include "access/table.h"
 #include "catalog/namespace.h"
-#include "catalog/pg_db_role_setting.h"
 #include "catalog/pg_namespace_d.h"
 #include "catalog/pg_opfamily.h"
 #include "miscadmin.h"
-#include "utils/array.h"
 #include "utils/builtins.h"
 #include "utils/guc.h"
 #include "utils/lsyscache.h"
@@ -21,47 +15,26 @@ extern "C" {
 #include "utils/varlena.h"
 }
 
+#include "pg/configured_paths.h"
 #include "pg/schema_trust.h"
 
 namespace vecext::pg {
 
 namespace {
 
-const char *path_among(Datum settings)
-{
-	constexpr std::string_view kPrefix = "search_path=";
-	ArrayIterator entries = array_create_iterator(DatumGetArrayTypeP(settings), 0, nullptr);
-	for (NullableDatum entry = {}; array_iterate(entries, &entry.value, &entry.isnull);)
-		if (const char *setting = entry.isnull ? "" : TextDatumGetCString(entry.value);
-			std::string_view(setting).starts_with(kPrefix))
-			return setting + kPrefix.size();
-	return nullptr;
-}
-
 /* What ALTER ROLE and ALTER DATABASE give a new session of the role, in PostgreSQL's order of precedence. */
 const char *login_path_of(Oid role)
 {
 	const char *best = "\"$user\", public";
 	int best_rank = -1;
-	Relation catalog = table_open(DbRoleSettingRelationId, AccessShareLock);
-	SysScanDesc rows = systable_beginscan(catalog, InvalidOid, false, nullptr, 0, nullptr);
-	while (HeapTuple row = systable_getnext(rows)) {
-		const auto *target = reinterpret_cast<Form_pg_db_role_setting>(GETSTRUCT(row));
-		const bool names_role = OidIsValid(target->setrole), names_database = OidIsValid(target->setdatabase);
-		const int rank = (names_role ? 2 : 0) + (names_database ? 1 : 0);
-		if ((names_role && target->setrole != role) || (names_database && target->setdatabase != MyDatabaseId) ||
-			rank < best_rank)
-			continue;
-		bool is_null = false;
-		const Datum settings =
-			heap_getattr(row, Anum_pg_db_role_setting_setconfig, RelationGetDescr(catalog), &is_null);
-		if (const char *path = is_null ? nullptr : path_among(settings)) {
-			best = path;
-			best_rank = rank;
+	const List *paths = configured_paths();
+	for (int i = 0; i < list_length(paths); i++) {
+		const auto *path = static_cast<const ConfiguredPath *>(list_nth(paths, i));
+		if ((!OidIsValid(path->role) || path->role == role) && path->rank > best_rank) {
+			best = path->setting;
+			best_rank = path->rank;
 		}
 	}
-	systable_endscan(rows);
-	table_close(catalog, AccessShareLock);
 	return best;
 }
 

@@ -37,7 +37,8 @@ while IFS='|' read -r parameters call; do
 			if [ $version = new ]; then
 				sql "CREATE EXTENSION vector SCHEMA $schema; $released_objects; $own"
 			else
-				sql "CREATE EXTENSION vecext VERSION '$version' SCHEMA $schema; $released_objects; $own; ALTER EXTENSION vecext UPDATE"
+				like "$(sql "CREATE EXTENSION vecext VERSION '$version' SCHEMA $schema; $released_objects; $own;
+					ALTER EXTENSION vecext UPDATE" 2>&1)" '^WARNING: .*now gets the calls' "the update warns of $name"
 			fi
 			# Each command has a new session, which has not loaded the library.
 			is "$(sql "$query"; sql "CREATE VIEW theirs AS $query; TABLE theirs")" $'0.02439\n0.02439' "$name gets its call"
@@ -57,7 +58,7 @@ like "$(sql "SELECT rrf_score(1, 40)" 2>&1)" 'not unique.*HINT: .*explicit type 
 own="CREATE FUNCTION rrf_score(numeric, int DEFAULT 40) RETURNS numeric RETURN round(1.0 / (\$1 + \$2), 5)"
 like "$(sql "$own" 2>&1)" 'ERROR: .*clashes.*HINT: +Give yours another name' "rrf_score(numeric, int) is refused"
 new_database older
-like "$(sql "CREATE EXTENSION vecext VERSION '0.4.0'; $own; ALTER EXTENSION vecext UPDATE" 2>&1)" '^WARNING: .*clashes' "an update warns of it"
+like "$(sql "CREATE EXTENSION vecext VERSION '0.4.0'; $own; ALTER EXTENSION vecext UPDATE" 2>&1)" 'WARNING: .*clashes' "an update warns of it"
 like "$(sql "SELECT rrf_score(rank() OVER ())" 2>&1)" 'not unique.*HINT: .*explicit type casts' "its call no longer gives another number"
 
 new_database commands
@@ -106,6 +107,10 @@ refused|SET search_path = ''; CREATE FUNCTION later.hash_embed(text, bigint) RET
 refused|CREATE FUNCTION lin_decay(VARIADIC numeric[]) RETURNS int LANGUAGE sql AS 'SELECT 1'
 refused|CREATE AGGREGATE gauss_decay(numeric) (SFUNC = numeric_add, STYPE = numeric)
 refused|CREATE OPERATOR later.~@ (LEFTARG = jsonb, RIGHTARG = jsonb, FUNCTION = jsonb_eq)
+refused|CREATE SCHEMA of_role; ALTER ROLE app SET search_path = of_role, public; CREATE FUNCTION of_role.exp_decay(numeric, numeric) RETURNS int RETURN 1
+refused|CREATE SCHEMA reader; SET search_path = "$user", public; CREATE FUNCTION reader.exp_decay(numeric, numeric) RETURNS int RETURN 1
+refused|SET vecext.allow_name_clashes = on; CREATE FUNCTION public.payload_json(jsonb, more int DEFAULT 0) RETURNS int RETURN 1
+refused|CREATE FUNCTION public.vector_send(vector, more int DEFAULT 0) RETURNS int RETURN 1
 refused|CREATE DOMAIN later.point_id AS int
 refused|CREATE TYPE later.textquery AS (words text)
 allowed|CREATE DOMAIN earlier.point_id AS int; CREATE DOMAIN private.point_id AS int
@@ -116,6 +121,11 @@ allowed|SET vecext.allow_name_clashes = on; CREATE FUNCTION hash_embed(text, big
 END
 like "$(PGUSER=postgres sql "CREATE OR REPLACE FUNCTION public.payload_json(payload jsonb) RETURNS text RETURN ''" 2>&1)" \
 	'belongs to vecext, so it cannot be replaced' "a superuser does not replace a function by mistake"
+PGUSER=postgres sql "CREATE ROLE installer SUPERUSER"
+createdb reassigned
+is "$(PGUSER=postgres PGDATABASE=reassigned sql "SET ROLE installer; CREATE EXTENSION vecext; REASSIGN OWNED BY installer TO app;
+	SELECT bool_and(rolsuper) FROM pg_event_trigger JOIN pg_proc AS p ON p.oid = evtfoid JOIN pg_roles AS r ON r.oid = proowner")" t \
+	"REASSIGN OWNED gives nobody the function that a superuser's commands run"
 no_rows "SELECT pg_describe_object(classid, objid, 0) FROM pg_depend JOIN pg_extension AS e ON e.oid = refobjid
 	WHERE (extname, deptype) = ('vecext', 'e') AND classid <> ALL ('{pg_proc, pg_operator, pg_type, pg_cast, pg_am, pg_opclass,
 		pg_opfamily, pg_event_trigger}'::regclass[])" "the extension has no other kind of name, such as a view"

@@ -5,6 +5,7 @@ DECLARE
 	script_path pg_catalog.text := pg_catalog.current_setting('search_path');
 	released pg_catalog.oid := 'rrf_score(bigint, double precision, double precision)'::pg_catalog.regprocedure;
 	forms pg_catalog.oid[];
+	namesake pg_catalog.regprocedure;
 BEGIN
 	IF EXISTS (SELECT FROM pg_catalog.pg_proc
 		WHERE proname OPERATOR(pg_catalog.=) 'vecext_rrf_score' AND probin OPERATOR(pg_catalog.=) 'MODULE_PATHNAME') THEN
@@ -41,5 +42,9 @@ BEGIN
 	INSERT INTO pg_shdepend SELECT dbid, classid, unnest(forms), objsubid, refclassid, refobjid, deptype
 	FROM pg_shdepend JOIN pg_database AS d ON d.oid = dbid
 	WHERE (datname, classid, objid) = (current_database(), 'pg_proc'::regclass, released);
+	FOR namesake IN SELECT oid FROM pg_proc WHERE proname = 'rrf_score' AND oid <> ALL (forms) LOOP
+		RAISE WARNING 'function % now gets the calls that it accepts, even those that used to get vecext''s', namesake
+			USING HINT = 'Write vecext_rrf_score where you mean vecext''s function. Views and indexes keep theirs.';
+	END LOOP;
 	PERFORM set_config('search_path', script_path, true);
 END $$;

@@ -60,7 +60,7 @@ VECEXT_FUNCTION(hnsw_copy_stats)
 	TupleDesc columns;
 	if (get_call_result_type(fcinfo, nullptr, &columns) != TYPEFUNC_COMPOSITE)
 		elog(ERROR, "return type must be a row type");
-	const auto inspected = vecext::pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, kMethod);
+	const auto inspected = vecext::pages::open_described(PG_GETARG_OID(0), kMethod);
 	HeapTuple row = copy_stats(inspected.index, BlessTupleDesc(columns));
 	close_inspected(inspected);
 	PG_RETURN_DATUM(HeapTupleGetDatum(row));

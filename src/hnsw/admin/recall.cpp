@@ -111,7 +111,7 @@ VECEXT_FUNCTION(hnsw_recall_curve)
 {
 	using namespace vecext::hnsw;
 	InitMaterializedSRF(fcinfo, 0);
-	const auto inspected = vecext::pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, kMethod);
+	const auto inspected = vecext::pages::open_described(PG_GETARG_OID(0), kMethod);
 	const RecallState recall = read_meta(inspected.index).recall;
 	close_inspected(inspected);
 	for (const CurveKind kind : {kPagesCurve, kCopyCurve, kLeanCopyCurve})
@@ -127,7 +127,7 @@ VECEXT_FUNCTION(hnsw_recall_stats)
 	if (get_call_result_type(fcinfo, nullptr, &columns) != TYPEFUNC_COMPOSITE)
 		elog(ERROR, "return type must be a row type");
 	pages::check_recall_argument("k", PG_GETARG_INT32(1));
-	const auto inspected = pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, hnsw::kMethod);
+	const auto inspected = pages::open_described(PG_GETARG_OID(0), hnsw::kMethod);
 	HeapTuple row = hnsw::recall_stats(inspected.index, PG_GETARG_INT32(1), BlessTupleDesc(columns));
 	close_inspected(inspected);
 	PG_RETURN_DATUM(HeapTupleGetDatum(row));

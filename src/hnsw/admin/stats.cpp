@@ -268,7 +268,7 @@ VECEXT_FUNCTION(hnsw_stats)
 VECEXT_FUNCTION(hnsw_pending_rows)
 {
 	using namespace vecext::hnsw;
-	const auto inspected = vecext::pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, kMethod);
+	const auto inspected = vecext::pages::open_described(PG_GETARG_OID(0), kMethod);
 	const MetaPage meta = read_meta(inspected.index);
 	const uint64 pending = pending_rows(inspected.index, meta.state, meta.format);
 	close_inspected(inspected);

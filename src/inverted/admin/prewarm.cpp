@@ -38,7 +38,7 @@ int64 read_used_blocks(Relation index)
 VECEXT_FUNCTION(inverted_prewarm)
 {
 	using namespace vecext;
-	const auto inspected = pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, inverted::kMethod);
+	const auto inspected = pages::open_described(PG_GETARG_OID(0), inverted::kMethod);
 	const int64 blocks = inverted::read_used_blocks(inspected.index);
 	pages::close_inspected(inspected);
 	PG_RETURN_INT64(blocks);

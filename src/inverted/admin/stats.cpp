@@ -102,7 +102,7 @@ VECEXT_FUNCTION(inverted_stats)
 	TupleDesc descriptor;
 	if (get_call_result_type(fcinfo, nullptr, &descriptor) != TYPEFUNC_COMPOSITE)
 		elog(ERROR, "return type must be a row type");
-	const auto inspected = pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, inverted::kMethod);
+	const auto inspected = pages::open_described(PG_GETARG_OID(0), inverted::kMethod);
 	const Datum result = inverted::describe_index(inspected.index, descriptor);
 	pages::close_inspected(inspected);
 	PG_RETURN_DATUM(result);
@@ -112,7 +112,7 @@ VECEXT_FUNCTION(inverted_segments)
 {
 	using namespace vecext;
 	InitMaterializedSRF(fcinfo, 0);
-	const auto inspected = pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, inverted::kMethod);
+	const auto inspected = pages::open_described(PG_GETARG_OID(0), inverted::kMethod);
 	inverted::describe_segments(inspected.index, reinterpret_cast<ReturnSetInfo *>(fcinfo->resultinfo));
 	pages::close_inspected(inspected);
 	PG_RETURN_NULL();
@@ -121,7 +121,7 @@ VECEXT_FUNCTION(inverted_segments)
 VECEXT_FUNCTION(inverted_pending_rows)
 {
 	using namespace vecext;
-	const auto inspected = pages::open_inspected(PG_GETARG_OID(0), AccessShareLock, inverted::kMethod);
+	const auto inspected = pages::open_described(PG_GETARG_OID(0), inverted::kMethod);
 	const uint64 rows = inverted::read_backlog(inspected.index).rows;
 	pages::close_inspected(inspected);
 	PG_RETURN_INT64(rows);
