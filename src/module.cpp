@@ -11,9 +11,7 @@ extern "C" {
 #include "catalog/objectaccess.h"
 #include "optimizer/plancat.h"
 #include "optimizer/planner.h"
-#include "parser/analyze.h"
 #include "storage/ipc.h"
-#include "tcop/utility.h"
 #include "utils/guc.h"
 #include "utils/selfuncs.h"
 }
@@ -42,7 +40,7 @@ extern "C" {
 #include "payload/payload_outdated.h"
 #include "payload/read/listing.h"
 #include "payload/same_entries.h"
-#include "pg/overloads.h"
+#include "pg/application_path.h"
 #include "pg/settings.h"
 #include "pg/statement_memory.h"
 #include "pg/storage/hot_updates.h"
@@ -61,8 +59,6 @@ namespace {
 
 /* The hooks of libraries that were loaded earlier. Each may be null. */
 struct {
-	post_parse_analyze_hook_type analyzed;
-	ProcessUtility_hook_type utility;
 	needs_fmgr_hook_type needs_calls;
 	fmgr_hook_type call;
 	planner_hook_type planner;
@@ -71,41 +67,27 @@ struct {
 	set_rel_pathlist_hook_type rel_pathlist;
 	create_upper_paths_hook_type upper_paths;
 	ExecutorStart_hook_type executor_start;
+	ExecutorRun_hook_type executor_run;
 	ExecutorEnd_hook_type executor_end;
 	object_access_hook_type object_access;
 	shmem_request_hook_type shmem_request;
 	shmem_startup_hook_type shmem_startup;
 } earlier_hooks;
 
-void on_analyzed(ParseState *parser, Query *query, JumbleState *jumble)
-{
-	pg::refuse_overloads(query);
-	if (earlier_hooks.analyzed)
-		earlier_hooks.analyzed(parser, query, jumble);
-}
-
-void on_utility(PlannedStmt *statement, const char *text, bool is_read_only, ProcessUtilityContext context,
-				ParamListInfo parameters, QueryEnvironment *environment, DestReceiver *receiver, QueryCompletion *done)
-{
-	const ProcessUtility_hook_type run = earlier_hooks.utility ? earlier_hooks.utility : standard_ProcessUtility;
-	run(pg::refuse_overloads_in_index(statement, text), text, is_read_only, context, parameters, environment, receiver,
-		done);
-}
-
 bool on_needs_calls(Oid function)
 {
-	return (earlier_hooks.needs_calls && earlier_hooks.needs_calls(function)) || pg::must_note_calls(function);
+	return (earlier_hooks.needs_calls && earlier_hooks.needs_calls(function)) || pg::needs_application_path(function);
 }
 
 /* If the earlier hook fails at the start, no end follows. If it fails at the end, that must be noted already. */
 void on_call(FmgrHookEventType event, FmgrInfo *function, Datum *state)
 {
 	if (event != FHET_START)
-		pg::note_call(event, function->fn_oid);
+		pg::switch_path_for_call(event, function->fn_oid);
 	if (earlier_hooks.call)
 		earlier_hooks.call(event, function, state);
 	if (event == FHET_START)
-		pg::note_call(event, function->fn_oid);
+		pg::switch_path_for_call(event, function->fn_oid);
 }
 
 PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamListInfo parameters)
@@ -122,7 +104,10 @@ PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamLis
 
 PlannedStmt *on_planner(Query *query, const char *text, int options, ParamListInfo parameters)
 {
-	return foreign::plan_with_local_reads(plan_searches, query, text, options, parameters);
+	const int path_level = pg::enter_path_for_plan();
+	PlannedStmt *statement = foreign::plan_with_local_reads(plan_searches, query, text, options, parameters);
+	pg::leave_application_path(path_level);
+	return statement;
 }
 
 void on_relation_info(PlannerInfo *root, Oid table, bool is_parent, RelOptInfo *rel)
@@ -160,11 +145,21 @@ void on_executor_start(QueryDesc *query, int flags)
 	foreign::refuse_exchanged_tables(query);
 	if (!(flags & EXEC_FLAG_EXPLAIN_ONLY))
 		foreign::refuse_tables_behind_pending_rows(query);
+	const int path_level = pg::enter_path_for_plan();
 	(earlier_hooks.executor_start ? earlier_hooks.executor_start : standard_ExecutorStart)(query, flags);
+	pg::leave_application_path(path_level);
 	foreign::check_view_inserts(query);
 	pg::mark_statement_memory(query);
 	pg::allow_hot_updates(query);
 	search::make_merges_lazy(query);
+}
+
+/* The arguments differ between versions of PostgreSQL. */
+template <class... Arguments> void on_executor_run(Arguments... arguments)
+{
+	const int path_level = pg::enter_path_for_plan();
+	(earlier_hooks.executor_run ? earlier_hooks.executor_run : standard_ExecutorRun)(arguments...);
+	pg::leave_application_path(path_level);
 }
 
 void on_executor_end(QueryDesc *query)
@@ -206,8 +201,6 @@ void on_shmem_startup()
 
 void set_hooks()
 {
-	earlier_hooks.analyzed = std::exchange(post_parse_analyze_hook, on_analyzed);
-	earlier_hooks.utility = std::exchange(ProcessUtility_hook, on_utility);
 	earlier_hooks.needs_calls = std::exchange(needs_fmgr_hook, on_needs_calls);
 	earlier_hooks.call = std::exchange(fmgr_hook, on_call);
 	earlier_hooks.planner = std::exchange(planner_hook, on_planner);
@@ -216,6 +209,7 @@ void set_hooks()
 	earlier_hooks.rel_pathlist = std::exchange(set_rel_pathlist_hook, on_rel_pathlist);
 	earlier_hooks.upper_paths = std::exchange(create_upper_paths_hook, on_upper_paths);
 	earlier_hooks.executor_start = std::exchange(ExecutorStart_hook, on_executor_start);
+	earlier_hooks.executor_run = std::exchange(ExecutorRun_hook, ExecutorRun_hook_type{on_executor_run});
 	earlier_hooks.executor_end = std::exchange(ExecutorEnd_hook, on_executor_end);
 	earlier_hooks.object_access = std::exchange(object_access_hook, on_object_access);
 	if (process_shared_preload_libraries_in_progress) {
@@ -238,7 +232,7 @@ void _PG_init(void)
 {
 	vecext::hnsw::load_pgvector_first(); /* it can fail, so nothing is defined before */
 	vecext::pg::define_settings();
-	vecext::pg::define_overload_check();
+	vecext::pg::define_application_path();
 	vecext::search::define_filtered_scan();
 	vecext::hnsw::define_copies();
 	vecext::hnsw::define_measuring();

@@ -16,6 +16,7 @@
 #include "collection/index_removal.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
+#include "postgres/own_names.h"
 #include "postgres/sql_error.h"
 #include "shard/local_shard.h"
 #include "shard/sql/text_sql.h"
@@ -46,25 +47,6 @@ std::string in_storage(const std::string &name)
 std::string index_name(uint64_t collection, const shard::LocalShard &shard, const std::string &suffix)
 {
 	return shard::shard_table(collection, shard.id()) + "_" + suffix;
-}
-
-/* An index's definition for a statement that has no search_path. PostgreSQL writes it, for an empty table. */
-std::string with_schemas(Connection &connection, const std::string &table, const std::string &definition)
-{
-	connection.command("BEGIN");
-	std::string statement;
-	try {
-		const std::string trial = fmt::format(
-			"CREATE TABLE {0}_trial (LIKE {0}); CREATE INDEX ON {0}_trial {1}; SET LOCAL search_path = pg_catalog;"
-			" SELECT pg_get_indexdef(indexrelid) FROM pg_index WHERE indrelid = '{0}_trial'::regclass",
-			table, definition);
-		statement = connection.command(trial).text(0, 0);
-	} catch (const postgres::SqlError &) {
-		connection.command("ROLLBACK");
-		throw;
-	}
-	connection.command("ROLLBACK");
-	return statement.substr(statement.find("USING "));
 }
 
 /* A collection may ask for fewer threads than the server allows, but not for more. */
@@ -122,7 +104,7 @@ void IndexBuilder::build_at_once(const scheduling::TableTurns::Turn &, const std
 			drop(shard);
 			for (const auto &part : field_indexes(path, *index))
 				shard.change_table(limit + "CREATE INDEX " + index_name(now->stored.number, shard, part.first) +
-								   " ON " + shard.table() + " " + part.second);
+								   " ON " + shard.table() + " " + postgres::with_own_class(part.second));
 		});
 		index->key_version = shard::kKeyVersion;
 	} catch (const model::Error &) {
@@ -459,7 +441,8 @@ void IndexBuilder::build_on_bare(Connection &connection, const shard::LocalShard
 		if (part.second.empty())
 			continue;
 		postgres::require_disk_room();
-		connection.command("CREATE INDEX " + name + " ON " + table.table() + " " + part.second);
+		connection.command("CREATE INDEX " + name + " ON " + table.table() + " " +
+						   postgres::with_own_class(part.second));
 	}
 }
 
@@ -476,8 +459,9 @@ void IndexBuilder::replace_index(Connection &connection, const shard::LocalShard
 		return;
 	}
 	try {
+		/* A pooler gives this statement any search_path, so definitions qualify even the names of pg_catalog. */
 		connection.command("CREATE INDEX CONCURRENTLY " + next + " ON " + shard.table() + " " +
-						   (connection.is_pooled() ? with_schemas(connection, shard.table(), definition) : definition));
+						   postgres::with_own_class(definition));
 		connection.command(drop_index_script(in_storage(name)) + "ALTER INDEX " + in_storage(next) + " RENAME TO " +
 						   name);
 	} catch (const postgres::SqlError &) {

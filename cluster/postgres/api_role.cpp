@@ -6,7 +6,6 @@
 #include <fmt/core.h>
 
 #include "postgres/conninfo.h"
-#include "postgres/open_schema.h"
 
 namespace vecext::postgres {
 
@@ -15,7 +14,7 @@ namespace {
 /* Triggers and policies expect the role's usual search_path. */
 constexpr char kApiSession[] = R"(
 SELECT session_user, concat_ws(', ', (SELECT typnamespace::regnamespace FROM pg_type WHERE oid = {}), nullif(reset_val, '')),
-	current_setting('{}', true)
+	current_setting('vecext.refuse_untrusted_overloads', true)
 FROM pg_settings WHERE name = 'search_path')";
 
 /* Without a database's name, libpq takes the user's. */
@@ -32,17 +31,16 @@ std::string as_api_role(const std::string &conninfo)
 /* A pooler may log in as another role than its client named, and that role may pass all policies. */
 void prepare_api_session(Connection &connection)
 {
-	const Result found = connection.command(fmt::format(kApiSession, connection.types().point_id, kRefuseOverloads));
+	const Result found = connection.command(fmt::format(kApiSession, connection.types().point_id));
 	if (found.text(0, 0) != "qdrant_api")
 		throw model::internal("attached tables need a session of the role qdrant_api, not of \"" + found.text(0, 0) +
 							  "\". Set postgres.api_url");
 	connection.guard("current_user = 'qdrant_api'");
-	connection.configure({{"search_path", found.text(0, 1)},
-						  {"timezone", "UTC"},
-						  {"extra_float_digits", "1"},
-						  {"vecext.hot_payload_updates", "off"}});
-	if (!found.is_null(0, 2)) /* this role exists to run the code of the tables' owners */
-		connection.configure({{kRefuseOverloads, "off"}});
+	connection.configure(connection.path_settings("pg_vecext_plans", found.text(0, 1)));
+	connection.configure({{"timezone", "UTC"}, {"extra_float_digits", "1"}, {"vecext.hot_payload_updates", "off"}});
+	/* The library of 0.4.0 would refuse the overloads that the tables' owners call. */
+	if (!connection.extension().switches_paths && !found.is_null(0, 2))
+		connection.configure({{"vecext.refuse_untrusted_overloads", "off"}});
 	connection.pass_claims();
 }
 

@@ -8,6 +8,7 @@
 
 #include "model/error.h"
 #include "postgres/nul_escape.h"
+#include "postgres/own_names.h"
 
 namespace vecext::postgres {
 
@@ -126,7 +127,7 @@ std::string Parameters::add(std::string value, std::string_view type)
 {
 	values_.push_back(std::move(value));
 	std::string placeholder = "$" + std::to_string(values_.size()) + "::";
-	return placeholder.append(type);
+	return placeholder.append(type_sql(type));
 }
 
 std::string Parameters::add_array(std::span<const std::optional<std::string_view>> elements, std::string_view type,

@@ -16,7 +16,7 @@
 
 #include "base/scheduling/caller.h"
 #include "postgres/hosts.h"
-#include "postgres/open_schema.h"
+#include "postgres/own_names.h"
 #include "postgres/session_wait.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
@@ -41,21 +41,18 @@ constexpr char kServerStart[] = "extract(epoch FROM pg_postmaster_start_time())"
  * It keeps the three settings here apart for each client. But our name would stay on its idle
  * sessions, where the next start would take it for a running sidecar. */
 constexpr char kGreeting[] = R"(SET standard_conforming_strings = on; SET client_encoding = 'UTF8';
-SET LOCAL search_path = pg_catalog;
+SET LOCAL search_path = pg_catalog, pg_temp;
 SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', false) END, {}, home,
 	to_regtype(home || '.point_id')::oid, to_regtype(home || '.vector')::oid,
 	to_regtype(home || '.sparsevec')::oid, to_regtype(home || '.multivec')::oid,
-	CASE current_setting('default_table_access_method') WHEN 'heap' THEN
-		to_regprocedure(home || '.payload_json(jsonb)')::oid END,
-	CASE WHEN to_regprocedure(home || '.hnsw_recall_curve(regclass)') IS NULL THEN NULL
-		WHEN to_regtype(home || '.vector(1)') IS NOT NULL -- the modifier loads the library, which may be older
+	nullif(current_setting('default_table_access_method') = 'heap', false),
+	CASE WHEN to_regtype(home || '.vector(1)') IS NOT NULL -- the modifier loads the library, which may be older
 		THEN current_setting('hnsw.raise_ef_search', true) END,
-	CASE WHEN to_regprocedure(home || '.inverted_vector_l2_traits(internal)') IS NULL THEN NULL
-		WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('inverted.effort', true) END,
+	CASE WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('inverted.effort', true) END,
 	nullif(datlocprovider = 'b' OR datlocprovider = 'c' AND datcollate ~* '^(C|POSIX|C\.UTF-?8)$', false),
 	nullif(datlocprovider = 'c' AND datctype ~* '^(C|en_..)\.UTF-?8$', false),
-	CASE WHEN home IS NULL OR to_regtype(home || '.vector(1)') IS NOT NULL
-		THEN current_setting('vecext.refuse_untrusted_overloads', true) END
+	CASE WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('vecext.application_search_path', true) END,
+	CASE WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('vecext.refuse_untrusted_overloads', true) END
 FROM (SELECT * FROM pg_database WHERE datname = current_database()) AS own LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension e
 	WHERE extname IN ('vecext', 'vector') -- the name that requires the other one has no objects
 	ORDER BY EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (e.tableoid, e.oid, e.tableoid))
@@ -130,28 +127,46 @@ void Connection::prepare_session(Deadline deadline)
 	const auto oid = [&](int column) {
 		return found.is_null(0, column) ? 0 : static_cast<uint32_t>(std::stoul(found.text(0, column)));
 	};
+	const bool has_extension = oid(3) != 0;
+	if (is_pooled_) {
+		configured_["search_path"] = kCatalogPath; /* for the guard, which precedes each command */
+		require_transactions(deadline);
+	}
+	if (has_extension)
+		learn_own_names(*this, found.text(0, 2), oid(3), deadline);
 	extension_ = {{.point_id = oid(3), .vector = oid(4), .sparsevec = oid(5), .multivec = oid(6)},
-				  oid(7) != 0,
-				  !found.is_null(0, 8),
-				  !found.is_null(0, 9),
+				  has_extension && !found.is_null(0, 7) && has_own("payload_json(jsonb)"),
+				  has_extension && !found.is_null(0, 8) && has_own("hnsw_recall_curve(regclass)"),
+				  has_extension && !found.is_null(0, 9) && has_own("inverted_vector_l2_traits(internal)"),
 				  !found.is_null(0, 10),
-				  !found.is_null(0, 11)};
+				  !found.is_null(0, 11),
+				  !found.is_null(0, 12)};
 	Settings settings = {{"plan_cache_mode", "force_generic_plan"}, {"jit", "off"}, {"bytea_output", "hex"}};
 	if (extension_.reads_indexes)
 		settings["vecext.hot_payload_updates"] = "on";
-	/* pg_catalog comes first by default. */
-	settings["search_path"] = found.is_null(0, 2) ? "pg_catalog" : "qdrant_storage, " + found.text(0, 2);
-	if (!found.is_null(0, 12))
-		settings[kRefuseOverloads] = "on";
-	if (!found.is_null(0, 2)) /* a pooler's other sessions must load the library too */
-		guard("pg_catalog.to_regtype(" + quote_literal(found.text(0, 2) + ".vector(1)") + ") IS NOT NULL");
+	if (has_extension) {
+		settings.merge(path_settings("pg_vecext_functions", "qdrant_storage, " + found.text(0, 2)));
+		/* A pooler's other sessions must load the library too. */
+		guard("to_regtype(" + quote_literal(found.text(0, 2) + ".vector(1)") + ") IS NOT NULL");
+	} else {
+		settings["search_path"] = kCatalogPath;
+	}
+	if (!extension_.switches_paths && !found.is_null(0, 13))
+		settings["vecext.refuse_untrusted_overloads"] = "on";
 	if (is_pooled_) /* quoting must not depend on a pooler's care */
 		settings.insert({{"standard_conforming_strings", "on"}, {"client_encoding", "UTF8"}});
 	else
 		settings["default_transaction_isolation"] = "read committed";
 	configure(settings, deadline);
-	if (is_pooled_)
-		require_transactions(deadline);
+}
+
+/* With an older library, the application's code works only if the whole session has its path. */
+Connection::Settings Connection::path_settings(const std::string &marker, const std::string &application_path) const
+{
+	if (!extension_.switches_paths)
+		return {{"search_path", application_path}};
+	return {{"search_path", "pg_catalog, " + marker + ", pg_temp"},
+			{"vecext.application_search_path", application_path}};
 }
 
 /* SET would take a quoted search_path for one name. */

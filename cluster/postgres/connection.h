@@ -60,6 +60,9 @@ private:
 	std::unique_ptr<PGresult, void (*)(PGresult *)> result_;
 };
 
+/* Sessions search no schema in which other roles can create objects. own_names.h writes the names of the extension. */
+inline constexpr char kCatalogPath[] = "pg_catalog, pg_temp";
+
 /* What a database has of the extension. */
 struct Extension {
 	TypeOids types;
@@ -68,6 +71,7 @@ struct Extension {
 	bool has_lists = false;      /* both have the inverted index of dense vectors */
 	bool by_code_point = false;  /* the database's collation orders texts so */
 	bool maps_unicode = false;   /* that collation changes the case of all letters, by no language's own rules */
+	bool switches_paths = false; /* the library has vecext.application_search_path, as from 0.5.0 on */
 };
 
 struct Statement {
@@ -111,6 +115,10 @@ public:
 
 	/* Settings for the rest of its life, also for commands. Not within a transaction. */
 	void configure(const Settings &settings, Deadline deadline = kNoDeadline);
+
+	/* The settings that keep our statements to pg_catalog, but give the application's code its own path.
+	 * src/pg/application_path.h explains the markers. */
+	Settings path_settings(const std::string &marker, const std::string &application_path) const;
 
 	/* Names the session, and lifts the timeouts that its role or database has. Not within a transaction. */
 	void configure_for_long_work(const std::string &application);

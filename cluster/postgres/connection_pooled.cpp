@@ -50,7 +50,7 @@ void Connection::guard(const std::string &condition)
 
 std::string Connection::guard_query() const
 {
-	return "SELECT CASE WHEN NOT (" + guards_ + ") THEN pg_catalog.current_setting('" + kGuardAlarm + "') END";
+	return "SELECT CASE WHEN NOT (" + guards_ + ") THEN current_setting('" + kGuardAlarm + "') END";
 }
 
 bool Connection::is_guard_alarm(std::string_view sqlstate, std::string_view message) const
@@ -66,13 +66,15 @@ Connection::Settings Connection::transaction_settings() const
 	return all;
 }
 
-/* One statement for all, since each would cost the server five messages. */
+/* One statement for all, since each would cost the server five messages. But that statement's own names must not be
+ * resolved by the path that the pooler's session happens to have. */
 void Connection::queue_own_transaction()
 {
 	std::string sql = guard_query();
 	for (const auto &[name, value] : transaction_settings())
-		sql += ", pg_catalog.set_config(" + quote_literal(name) + ", " + quote_literal(value) + ", true)";
+		sql += ", set_config(" + quote_literal(name) + ", " + quote_literal(value) + ", true)";
 	queue_command(kBeginOwn);
+	queue_command(std::string("SET LOCAL search_path = ") + kCatalogPath);
 	queue_command(sql);
 	waiting_commands_.clear();
 	has_own_transaction_ = true;
@@ -121,7 +123,7 @@ Result Connection::pooled_command(const std::string &sql)
 	if (sql.starts_with("BEGIN"))
 		return begin_callers_transaction(sql);
 	if (refuses_transactions(sql))
-		exchange(guard_query());
+		exchange(std::string("SET LOCAL search_path = ") + kCatalogPath + ";" + guard_query());
 	else
 		begin_own_transaction();
 	if (cancelled_ && !sql.empty()) { /* a cancel has no effect in the pooler's queue */

@@ -35,12 +35,15 @@ std::string arguments_of(Connection &connection, const std::string &name, const 
 {
 	if (parameters.size() == 0)
 		return "";
-	const Result quoting =
-		connection.command("SELECT string_agg(format('quote_nullable($%s::%s)', n, type), ', ' ORDER BY n) FROM "
-						   "pg_prepared_statements, unnest(parameter_types) WITH ORDINALITY AS p (type, n) "
-						   "WHERE name = '" +
-							   name + "'",
-						   deadline);
+	const Result quoting = connection.command(
+		"SELECT string_agg(format('quote_nullable($%s::%s.%I%s)', n, e.typnamespace::regnamespace, e.typname,"
+		" CASE WHEN e.oid <> t.oid THEN '[]' END), ', ' ORDER BY n)"
+		" FROM pg_prepared_statements, unnest(parameter_types) WITH ORDINALITY AS p (type, n)"
+		" JOIN pg_type t ON t.oid = type JOIN pg_type e ON e.oid = CASE t.typcategory WHEN 'A' THEN t.typelem ELSE "
+		"t.oid END"
+		" WHERE name = '" +
+			name + "'",
+		deadline);
 	const std::string sql = "SELECT array_to_string(ARRAY[" + quoting.text(0, 0) + "], ', ')";
 	return "(" + connection.execute(sql, parameters, deadline).text(0, 0) + ")";
 }

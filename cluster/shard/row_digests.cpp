@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "postgres/own_names.h"
 #include "shard/journal/replica_sql.h"
 #include "shard/sql/vector_sql.h"
 
@@ -15,7 +16,7 @@ namespace {
 
 constexpr char kDigestsSql[] = R"(SELECT s.epoch, s.operation, s.stamp,
 	s.copy_from IS NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {own}),
-	(SELECT string_agg(point_id_send(id) || substr(sha256({row}), 1, 8), ''::bytea ORDER BY id)
+	(SELECT string_agg({id} || substr(sha256({row}), 1, 8), ''::bytea ORDER BY id)
 		FROM (SELECT * FROM {table} WHERE {chosen} ORDER BY id LIMIT {most}) AS t),
 	{touched}
 FROM qdrant_storage.shards s WHERE {own})";
@@ -34,15 +35,20 @@ std::string sent_vector_sql(const VectorColumn &vector)
 {
 	const std::string type = column_type(vector);
 	if (type.ends_with("[]"))
-		return fmt::format("(SELECT string_agg(vector_send(piece), ''::bytea ORDER BY place)"
+		return fmt::format("(SELECT string_agg({}, ''::bytea ORDER BY place)"
 						   " FROM unnest({}) WITH ORDINALITY AS u (piece, place))",
-						   vector.column);
-	return fmt::format("{}_send({})", type.substr(0, type.find('(')), vector.column);
+						   postgres::own_call("vector_send(vector)", {"piece"}), vector.column);
+	return postgres::own_call(fmt::format("{0}_send({0})", type.substr(0, type.find('('))), {vector.column});
+}
+
+std::string sent_id_sql()
+{
+	return postgres::own_call("point_id_send(point_id)", {"id"});
 }
 
 std::string digested_row_sql(const ShardSchema &schema, const Columns &columns)
 {
-	std::string sql = "point_id_send(id) || int8send(version) || sha256(jsonb_send(payload))";
+	std::string sql = sent_id_sql() + " || int8send(version) || sha256(jsonb_send(payload))";
 	for (const std::string &column : columns) {
 		const auto vector = std::ranges::find(schema.vectors, column, &VectorColumn::column);
 		if (vector == schema.vectors.end())
@@ -76,21 +82,21 @@ model::RowDigests read_row_digests(postgres::Pool &pool, uint64_t collection, co
 {
 	postgres::Parameters parameters(pool.types());
 	const std::string own = fmt::format("collection = {} AND shard = {}", collection, shard.id());
-	std::string chosen = "true", touched = "'{}'::point_id[]";
+	std::string chosen = "true", touched = "'{}'::" + postgres::type_sql("point_id[]");
 	if (!request.ids.empty()) {
 		const std::string ids = parameters.add_point_ids(request.ids),
 						  epoch = add_unsigned(&parameters, request.since.epoch),
 						  operation = add_unsigned(&parameters, request.since.operation);
-		chosen = "id = ANY (" + ids + ")";
+		chosen = "id" + postgres::own_operator("=") + "ANY (" + ids + ")";
 		touched = fmt::format(fmt::runtime(kTouchedSql), fmt::arg("own", own), fmt::arg("ids", ids),
 							  fmt::arg("epoch", epoch), fmt::arg("operation", operation));
 	} else if (request.after) {
-		chosen = "id > " + parameters.add_point_id(*request.after);
+		chosen = "id" + postgres::own_operator(">") + parameters.add_point_id(*request.after);
 	}
-	const std::string sql =
-		fmt::format(fmt::runtime(kDigestsSql), fmt::arg("own", own), fmt::arg("table", shard.table()),
-					fmt::arg("row", digested_row_sql(schema, request.columns)), fmt::arg("chosen", chosen),
-					fmt::arg("most", model::DigestRequest::kPage), fmt::arg("touched", touched));
+	const std::string sql = fmt::format(
+		fmt::runtime(kDigestsSql), fmt::arg("own", own), fmt::arg("table", shard.table()),
+		fmt::arg("row", digested_row_sql(schema, request.columns)), fmt::arg("chosen", chosen),
+		fmt::arg("id", sent_id_sql()), fmt::arg("most", model::DigestRequest::kPage), fmt::arg("touched", touched));
 	return row_digests_in(pool.execute(deadline, sql, parameters));
 }
 

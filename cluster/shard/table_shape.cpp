@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "postgres/binary.h"
+#include "postgres/own_names.h"
 #include "postgres/sql_text.h"
 #include "shard/attached/conversion.h"
 #include "shard/attached/table.h"
@@ -20,7 +21,8 @@ std::string key_and_value(const TableShape &shape, const AttachedColumn &column)
 {
 	std::string value = shape.value(column);
 	if (column.type == ColumnType::kPointId && column.name == shape.attached->id.name) /* a number stays one */
-		value = fmt::format("coalesce(pg_catalog.to_jsonb(point_uuid({0})), {0}::text::jsonb)", value);
+		value = fmt::format("coalesce(pg_catalog.to_jsonb({}), {}::text::jsonb)",
+							postgres::own_call("point_uuid(point_id)", {value}), value);
 	return postgres::quote_literal(column.name) + ", " + value;
 }
 
@@ -33,7 +35,15 @@ std::string TableShape::id() const
 
 std::string TableShape::point_id() const
 {
-	return attached ? id() + "::point_id" : "t.id";
+	return attached ? id() + "::" + postgres::type_sql("point_id") : "t.id";
+}
+
+/* An operator for a domain over point_id could be another role's. */
+std::string TableShape::compare_id(std::string_view relation) const
+{
+	if (attached && attached->id.type != ColumnType::kPointId)
+		return fmt::format("{} {} ", id(), relation);
+	return point_id() + postgres::own_operator(relation);
 }
 
 std::string TableShape::vector(const std::string &column) const
@@ -59,7 +69,7 @@ std::string TableShape::has_id(std::span<const model::PointId> ids, postgres::Pa
 {
 	std::vector<model::PointId> sorted(ids.begin(), ids.end());
 	std::ranges::sort(sorted); /* an index scan would sort them more slowly */
-	return id() + " = ANY (" + id_array(sorted, parameters) + ")";
+	return compare_id("=") + "ANY (" + id_array(sorted, parameters) + ")";
 }
 
 /* All numbers come before all UUIDs. */
@@ -67,7 +77,7 @@ std::string TableShape::has_id_from(const model::PointId &first, postgres::Param
 {
 	if (attached->id.type == ColumnType::kUuid && std::holds_alternative<uint64_t>(first))
 		return "true";
-	return fmt::format("{} >= ({})[1]", id(), id_array({&first, 1}, parameters));
+	return fmt::format("{}({})[1]", compare_id(">="), id_array({&first, 1}, parameters));
 }
 
 std::string TableShape::payload() const
@@ -105,8 +115,8 @@ std::string TableShape::subquery() const
 	for (const AttachedColumn &column : attached->vectors) {
 		list += fmt::format(", {}::{} AS {}", table.value(column), column.sql_type, column.alias);
 		if (!column.indexed_as.empty())
-			list += fmt::format(", {}::{}({}) AS {}{}", table.value(column), column.indexed_as, column.dimensions,
-								column.alias, kIndexedCast);
+			list += fmt::format(", {}::{}({}) AS {}{}", table.value(column), postgres::type_sql(column.indexed_as),
+								column.dimensions, column.alias, kIndexedCast);
 	}
 	for (const AttachedColumn &column : attached->keys)
 		list += fmt::format(", {} AS {}", table.value(column), column.alias);

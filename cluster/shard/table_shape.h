@@ -10,6 +10,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "model/point_id.h"
 
@@ -32,6 +33,7 @@ struct TableShape {
 
 	std::string id() const; /* in the column's type */
 	std::string point_id() const;
+	std::string compare_id(std::string_view relation) const; /* id() and an operator, for an element of id_array() */
 	std::string vector(const std::string &column) const;
 
 	/* An array to compare id() with. It lacks the ids that the column cannot hold. */

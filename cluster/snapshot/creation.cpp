@@ -11,6 +11,7 @@
 #include "collection/fixed_tables.h"
 #include "collection/table_of_content.h"
 #include "model/random_uuid.h"
+#include "postgres/own_names.h"
 #include "postgres/sql_text.h"
 #include "snapshot/compatibility.h"
 #include "snapshot/entry_queue.h"
@@ -91,11 +92,10 @@ std::vector<PageRange> page_ranges(const std::vector<ShardTable> &tables, size_t
 }
 
 /* Neither a range of pages nor TOAST is read through a buffer ring. An older extension lacks the function. */
-std::string sparing_condition(Connection &connection, const ShardTable &table)
+std::string sparing_condition(const ShardTable &table)
 {
-	const bool is_known =
-		connection.command("SELECT WHERE to_regprocedure('reuse_buffers(regclass)') IS NOT NULL").rows() > 0;
-	return is_known ? " AND reuse_buffers('" + table.name + "')" : "";
+	constexpr char kReuse[] = "reuse_buffers(regclass)";
+	return postgres::has_own(kReuse) ? " AND " + postgres::own_call(kReuse, {postgres::quote_literal(table.name)}) : "";
 }
 
 std::string fields_json(const StoredCollection &stored)
@@ -302,7 +302,7 @@ private:
 		};
 		postgres::copy_out(connection,
 						   fmt::format("SELECT {} FROM {} WHERE {}{}", row_columns(schema_), table.name,
-									   range.condition, sparing_condition(connection, table)),
+									   range.condition, sparing_condition(table)),
 						   add);
 		end_segment(table, *segment);
 	}

@@ -25,6 +25,12 @@ CREATE FUNCTION payload_first_by_key(relation regclass, filter jsonb, wanted big
 
 COMMENT ON FUNCTION payload_first_by_key(regclass, jsonb, bigint, anyelement, name) IS 'rows that pass a filter, including the first ones by the primary key';
 
+-- Any role that can create objects in this schema could overload the polymorphic function. It cannot overload an exact match.
+CREATE FUNCTION payload_first_by_point_id(relation regclass, filter jsonb, wanted bigint, start point_id, payload_column name DEFAULT 'payload') RETURNS tid[]
+	AS 'MODULE_PATHNAME', 'vecext_payload_first_by_key' LANGUAGE C STABLE PARALLEL RESTRICTED COST 10000;
+
+COMMENT ON FUNCTION payload_first_by_point_id(regclass, jsonb, bigint, point_id, name) IS 'payload_first_by_key for a key of type point_id';
+
 CREATE FUNCTION payload_first_by_value(relation regclass, filter jsonb, wanted bigint, path text, type text, descending boolean DEFAULT false, start double precision DEFAULT NULL, payload_column name DEFAULT 'payload') RETURNS tid[]
 	AS 'MODULE_PATHNAME', 'vecext_payload_first_by_value' LANGUAGE C STABLE PARALLEL RESTRICTED COST 10000;
 

@@ -81,7 +81,11 @@ stop() {
 }
 
 case $command in
-start) start "${@:3}" ;;
+start)
+	start "${@:3}"
+	[ -z "${LOOK_ALIKES:-}" ] || [ ! -d "$dir/storage/postgres/socket" ] ||
+		"$repo/test/harness/look_alikes.sh" "host=$dir/storage/postgres/socket port=5432 user=postgres dbname=postgres"
+	;;
 stop) stop ;;
 pid) cat "$dir/pid" ;;
 log) echo "$dir/vecextd.log" ;;

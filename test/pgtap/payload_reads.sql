@@ -71,6 +71,10 @@ SELECT is_empty($$
 		<> ARRAY(SELECT id FROM passing p WHERE p.name = f.name AND id >= coalesce(start, 0) ORDER BY id LIMIT n)
 $$, 'first rows by key');
 
+CREATE TABLE point AS SELECT id::point_id, payload FROM item WHERE id < 100;
+ALTER TABLE point ADD PRIMARY KEY (id);
+SELECT is(payload_first_by_point_id('point', '{}', 5, '50'), payload_first_by_key('point', '{}', 5, '50'::point_id), 'and by point_id');
+
 CREATE TABLE orders (path, type, starts) AS VALUES
 	('price', 'float', '{NULL, 0, 50000.05}'::numeric[]),
 	('stars', 'integer', '{NULL, 1, 0.5, 1700000000000004001, -1700000000000004001, 9223372036854775807}'),

@@ -37,7 +37,7 @@ void add_text_index(model::members::element index, shard::AttachedTable *table)
 {
 	namespace members = model::members;
 	const std::string type = members::text_from(index["elements"]);
-	std::string texts, name;
+	std::string texts, name, array_type;
 	for (const members::element place : members::items_of(index["places"])) {
 		const std::string alias = "c" + std::to_string(members::number_from(place));
 		const auto column = std::ranges::find(table->keys, alias, &shard::AttachedColumn::alias);
@@ -45,11 +45,17 @@ void add_text_index(model::members::element index, shard::AttachedTable *table)
 			return;
 		texts += (texts.empty() ? "" : ", ") + element_sql(*column, type);
 		name = column->name;
+		if (column->is_array)
+			array_type = column->type == shard::ColumnType::kVarchar ? "varchar[]" : "text[]";
 	}
 	if (!type.empty())
 		name = members::text_from(index["name"]);
-	table->text_indexes.try_emplace(name, shard::AttachedTextIndex{members::text_from(index["relation"]),
-																   type.empty() ? texts : "ARRAY[" + texts + "]"});
+	/* An operator for a domain or for varchar could be another role's. Without the CASE, which the planner removes,
+	 * the cast would change the elements, and the expression would differ from the index's. */
+	texts = type.empty() ? texts + "::" + (array_type.empty() ? "text" : array_type)
+						 : "CASE WHEN true THEN ARRAY[" + texts + "] END::" + type + "[]";
+	table->text_indexes.try_emplace(name, shard::AttachedTextIndex{members::text_from(index["relation"]), texts,
+																   !type.empty() || !array_type.empty()});
 }
 
 } /* namespace */

@@ -18,6 +18,7 @@
 #include "model/stored_sharding.h"
 #include "postgres/lock_holders.h"
 #include "postgres/nul_escape.h"
+#include "postgres/own_names.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 #include "postgres/transaction.h"
@@ -31,7 +32,7 @@ using postgres::Result;
 
 namespace {
 
-/* Until the extension can refuse overloads, sessions search only pg_catalog. It goes into the usual schema. */
+/* The extension goes into the usual schema of the session's role. */
 constexpr char kCreateExtension[] = R"(
 SELECT pg_advisory_xact_lock(4242, 1);
 DO $$ BEGIN
@@ -51,10 +52,10 @@ SELECT pg_advisory_xact_lock(4242, 1);
 CREATE SCHEMA IF NOT EXISTS qdrant_storage;
 CREATE SCHEMA IF NOT EXISTS qdrant;
 SET LOCAL client_min_messages = warning;
-CREATE TABLE IF NOT EXISTS format (version integer NOT NULL);
-INSERT INTO format SELECT 1 WHERE NOT EXISTS (SELECT FROM format);
-CREATE SEQUENCE IF NOT EXISTS collection_numbers;
-CREATE TABLE IF NOT EXISTS collections (
+CREATE TABLE IF NOT EXISTS qdrant_storage.format (version integer NOT NULL);
+INSERT INTO qdrant_storage.format SELECT 1 WHERE NOT EXISTS (SELECT FROM qdrant_storage.format);
+CREATE SEQUENCE IF NOT EXISTS qdrant_storage.collection_numbers;
+CREATE TABLE IF NOT EXISTS qdrant_storage.collections (
 	number bigint PRIMARY KEY,
 	name text NOT NULL UNIQUE,
 	config jsonb NOT NULL,
@@ -63,67 +64,67 @@ CREATE TABLE IF NOT EXISTS collections (
 	last_index integer NOT NULL DEFAULT 0,
 	created timestamptz NOT NULL DEFAULT now()
 );
-CREATE TABLE IF NOT EXISTS aliases (
+CREATE TABLE IF NOT EXISTS qdrant_storage.aliases (
 	alias text PRIMARY KEY,
-	collection bigint NOT NULL REFERENCES collections ON DELETE CASCADE
+	collection bigint NOT NULL REFERENCES qdrant_storage.collections ON DELETE CASCADE
 );
-CREATE TABLE IF NOT EXISTS vectors (
-	collection bigint NOT NULL REFERENCES collections ON DELETE CASCADE,
+CREATE TABLE IF NOT EXISTS qdrant_storage.vectors (
+	collection bigint NOT NULL REFERENCES qdrant_storage.collections ON DELETE CASCADE,
 	name text NOT NULL,
 	column_name text NOT NULL,
 	index_definition text NOT NULL,
 	PRIMARY KEY (collection, name)
 );
-CREATE TABLE IF NOT EXISTS payload_indexes (
-	collection bigint NOT NULL REFERENCES collections ON DELETE CASCADE,
+CREATE TABLE IF NOT EXISTS qdrant_storage.payload_indexes (
+	collection bigint NOT NULL REFERENCES qdrant_storage.collections ON DELETE CASCADE,
 	path text NOT NULL,
 	schema jsonb NOT NULL,
 	index_suffix text NOT NULL,
 	PRIMARY KEY (collection, path)
 );
-CREATE TABLE IF NOT EXISTS shards (
-	collection bigint NOT NULL REFERENCES collections ON DELETE CASCADE,
+CREATE TABLE IF NOT EXISTS qdrant_storage.shards (
+	collection bigint NOT NULL REFERENCES qdrant_storage.collections ON DELETE CASCADE,
 	shard integer NOT NULL,
 	operation bigint NOT NULL DEFAULT 0,
 	points bigint NOT NULL DEFAULT 0,
 	PRIMARY KEY (collection, shard)
 ) WITH (fillfactor = 50);
-CREATE TABLE IF NOT EXISTS settings (
+CREATE TABLE IF NOT EXISTS qdrant_storage.settings (
 	name text PRIMARY KEY,
 	value jsonb NOT NULL
 );
-CREATE TABLE IF NOT EXISTS owner (
+CREATE TABLE IF NOT EXISTS qdrant_storage.owner (
 	node_id text NOT NULL -- one for each start of vecextd
 );
-CREATE TABLE IF NOT EXISTS commits ( -- of postgres/transaction.h
+CREATE TABLE IF NOT EXISTS qdrant_storage.commits ( -- of postgres/transaction.h
 	token bigint PRIMARY KEY,
 	begun timestamptz NOT NULL DEFAULT now()
 );
-CREATE TABLE IF NOT EXISTS sql_writes ( -- of view_writes.h; a foreign key would lock the row in shards
+CREATE TABLE IF NOT EXISTS qdrant_storage.sql_writes ( -- of view_writes.h; a foreign key would lock the row in shards
 	collection bigint NOT NULL,
 	shard integer NOT NULL,
 	added integer NOT NULL
 );
-CREATE INDEX IF NOT EXISTS commits_begun ON commits (begun);
+CREATE INDEX IF NOT EXISTS commits_begun ON qdrant_storage.commits (begun);
 -- A dump or a report may hold these views. A later start replaces them then.
 DO $$
 DECLARE
 	usual text := current_setting('lock_timeout');
 BEGIN
 SET LOCAL lock_timeout = '200ms';
-CREATE OR REPLACE VIEW collection_sizes AS
+CREATE OR REPLACE VIEW qdrant_storage.collection_sizes AS
 	SELECT c.name, s.shard, s.points, s.operation, pg_catalog.format('c%s_s%s', c.number, s.shard) AS table_name,
 		pg_table_size(r.oid) AS table_bytes, pg_indexes_size(r.oid) AS index_bytes
-	FROM collections c JOIN shards s ON s.collection = c.number
+	FROM qdrant_storage.collections c JOIN qdrant_storage.shards s ON s.collection = c.number
 		JOIN pg_class r ON r.relname = pg_catalog.format('c%s_s%s', c.number, s.shard) AND r.relnamespace = 'qdrant_storage'::regnamespace::oid;
-CREATE OR REPLACE VIEW collection_indexes AS
+CREATE OR REPLACE VIEW qdrant_storage.collection_indexes AS
 	SELECT c.name, s.shard, i.relname AS index_name, v.name AS vector, p.path AS payload_field,
 		pg_relation_size(i.oid) AS bytes, x.indisvalid AS is_valid, pg_get_indexdef(i.oid) AS definition
-	FROM collections c JOIN shards s ON s.collection = c.number
+	FROM qdrant_storage.collections c JOIN qdrant_storage.shards s ON s.collection = c.number
 		JOIN pg_class r ON r.relname = pg_catalog.format('c%s_s%s', c.number, s.shard) AND r.relnamespace = 'qdrant_storage'::regnamespace::oid
 		JOIN pg_index x ON x.indrelid = r.oid JOIN pg_class i ON i.oid = x.indexrelid
-		LEFT JOIN vectors v ON v.collection = c.number AND i.relname = pg_catalog.format('%s_%s', r.relname, v.column_name)
-		LEFT JOIN payload_indexes p ON p.collection = c.number AND i.relname ~ pg_catalog.format('^%s_%s(_bm25)?$', r.relname, p.index_suffix);
+		LEFT JOIN qdrant_storage.vectors v ON v.collection = c.number AND i.relname = pg_catalog.format('%s_%s', r.relname, v.column_name)
+		LEFT JOIN qdrant_storage.payload_indexes p ON p.collection = c.number AND i.relname ~ pg_catalog.format('^%s_%s(_bm25)?$', r.relname, p.index_suffix);
 PERFORM set_config('lock_timeout', usual, true);
 EXCEPTION WHEN lock_not_available THEN
 	IF to_regclass('qdrant_storage.collection_indexes') IS NULL THEN
@@ -384,7 +385,7 @@ void Catalog::drop(const StoredCollection &collection, const std::string &succes
 void Catalog::check_payload_index(const std::string &path, const model::PayloadFieldSchema &schema)
 {
 	run("SAVEPOINT trial; CREATE TABLE qdrant_storage.trial (payload jsonb); CREATE INDEX ON qdrant_storage.trial " +
-		payload_index_definition(path, schema) + "; ROLLBACK TO trial");
+		postgres::with_own_class(payload_index_definition(path, schema)) + "; ROLLBACK TO trial");
 }
 
 /* ---- aliases ---- */

@@ -16,6 +16,7 @@
 #include "model/stored_json.h"
 #include "model/stored_sharding.h"
 #include "postgres/nul_escape.h"
+#include "postgres/own_names.h"
 #include "postgres/sql_text.h"
 #include "shard/sql/filter_sql.h"
 #include "shard/sql/vector_sql.h"
@@ -32,14 +33,14 @@ namespace {
 
 std::string sql_type(const StoredCollection &collection, const StoredVector &vector)
 {
-	return shard::column_type(vector_column(collection.config, vector));
+	return postgres::type_sql(shard::column_type(vector_column(collection.config, vector)));
 }
 
 std::string create_index_sql(const std::string &table, const std::string &suffix, const std::string &definition)
 {
-	return definition.empty()
-			   ? ""
-			   : fmt::format("CREATE INDEX {0}_{1} ON qdrant_storage.{0} {2};\n", table, suffix, definition);
+	return definition.empty() ? ""
+							  : fmt::format("CREATE INDEX {0}_{1} ON qdrant_storage.{0} {2};\n", table, suffix,
+											postgres::with_own_class(definition));
 }
 
 std::string shard_row_sql(const shard::ShardState &shard)
@@ -94,9 +95,8 @@ std::string enter_staged_sql(const StoredCollection &collection, model::ShardId 
 						   suffix);
 	/* src/foreign/exchanged_tables.h protects only a session that has loaded the library. The planner computes this
 	 * expression for any query on the table. That loads it even if the table has no index of the extension. */
-	sql += fmt::format("CREATE STATISTICS qdrant_storage.{0}_loads_library ON (point_id_hash('0'::point_id))"
-					   " FROM qdrant_storage.{0};\n",
-					   table);
+	sql += fmt::format("CREATE STATISTICS qdrant_storage.{0}_loads_library ON ({1}) FROM qdrant_storage.{0};\n", table,
+					   postgres::own_call("point_id_hash(point_id)", {"'0'"}));
 	sql += fmt::format("DELETE FROM qdrant_storage.sql_writes WHERE collection = {} AND shard = {};\n",
 					   collection.number, shard);
 	return sql + fmt::format("UPDATE qdrant_storage.shards SET operation = greatest(operation + 1, {}), points = {}"
@@ -225,8 +225,8 @@ bool drops_tables(const StoredCollection &before, const StoredCollection &after)
 
 std::string columns_script(const StoredCollection &collection, const std::string &table)
 {
-	std::string sql = "CREATE TABLE qdrant_storage." + table +
-					  " (id point_id NOT NULL, version bigint NOT NULL, payload jsonb NOT NULL DEFAULT '{}'";
+	std::string sql = "CREATE TABLE qdrant_storage." + table + " (id " + postgres::type_sql("point_id") +
+					  " NOT NULL, version bigint NOT NULL, payload jsonb NOT NULL DEFAULT '{}'";
 	for (const StoredVector &vector : collection.vectors)
 		sql += fmt::format(", {} {}", vector.column, sql_type(collection, vector));
 	return sql + ") WITH (fillfactor = 90);\n";

@@ -9,6 +9,7 @@
 
 #include "collection/catalog/view_writes.h"
 #include "postgres/nul_escape.h"
+#include "postgres/own_names.h"
 #include "postgres/sql_text.h"
 #include "shard/sql/row_columns.h"
 
@@ -84,6 +85,11 @@ constexpr char kReplaceView[] = R"sql(
 	former oid := to_regclass(target);
 	creation text := format('CREATE OR REPLACE VIEW %s %s AS %s', target,
 		(SELECT 'WITH (' || array_to_string(reloptions, ', ') || ')' FROM pg_class WHERE oid = former), {query});
+	views oid[];
+	heads text[];
+	used oid[];
+	usual_path text := current_setting('search_path');
+	reading_path text;
 	dependents text;
 	triggers text;
 	trees text;
@@ -95,9 +101,9 @@ BEGIN
 		EXECUTE creation;
 		EXIT replacement;
 	END IF;
-	SELECT coalesce(string_agg(format('CREATE OR REPLACE VIEW %s.%I %s AS %s', relnamespace::regnamespace, relname,
-		'WITH (' || array_to_string(reloptions, ', ') || ')', pg_get_viewdef(oid)), ';' ORDER BY oid DESC), ''),
-		string_agg((SELECT string_agg(ev_action::text, '') FROM pg_rewrite WHERE ev_class = pg_class.oid), '') INTO dependents, trees
+	SELECT coalesce(array_agg(oid ORDER BY oid DESC), '{{}}'), array_agg(format('CREATE OR REPLACE VIEW %s.%I %s AS ',
+		relnamespace::regnamespace, relname, 'WITH (' || array_to_string(reloptions, ', ') || ')') ORDER BY oid DESC),
+		string_agg((SELECT string_agg(ev_action::text, '') FROM pg_rewrite WHERE ev_class = pg_class.oid), '') INTO views, heads, trees
 	FROM pg_class WHERE relkind = 'v' AND oid <> former AND oid IN (SELECT r.ev_class FROM pg_rewrite r JOIN pg_depend d
 		ON (d.classid, d.objid, d.refclassid, d.refobjid) = ('pg_rewrite'::regclass, r.oid, 'pg_class'::regclass, former));
 	SELECT coalesce(string_agg(pg_get_triggerdef(oid), ';'), ''), concat(trees, string_agg(tgqual::text, '')) INTO triggers, trees
@@ -114,11 +120,28 @@ BEGIN
 	IF untrusted IS NOT NULL THEN
 		RAISE dependent_objects_still_exist;
 	END IF;
-	IF current_setting('vecext.refuse_untrusted_overloads', true) = 'on' THEN -- these views are not run here
-		dependents := 'SET LOCAL vecext.refuse_untrusted_overloads = off;' || dependents
-			|| ';SET LOCAL vecext.refuse_untrusted_overloads = on;';
-	END IF;
-	EXECUTE dependents; -- locks them first, as their readers do
+	-- A view's text cannot qualify the operator of USING, NULLIF or CASE. So the second try finds the extension's.
+	-- Neither try runs the views, and each must find the same functions and operators that they have now.
+	used := ARRAY({used_objects});
+	FOREACH reading_path IN ARRAY ARRAY[usual_path, 'pg_catalog, ' || {home} || ', pg_temp', NULL] LOOP
+		IF reading_path IS NULL THEN
+			RAISE dependent_objects_still_exist;
+		END IF;
+		BEGIN
+			dependents := '';
+			FOR i IN 1 .. cardinality(views) LOOP
+				PERFORM pg_catalog.set_config('search_path', reading_path, true);
+				step := pg_catalog.pg_get_viewdef(views[i]);
+				PERFORM pg_catalog.set_config('search_path', usual_path, true);
+				dependents := dependents || heads[i] || step;
+			END LOOP;
+			dependents := format('SET LOCAL search_path = %s; %s; SET LOCAL search_path = %s;', reading_path, dependents, usual_path);
+			EXECUTE dependents; -- locks them first, as their readers do
+			EXIT WHEN used = ARRAY({used_objects});
+			RAISE undefined_function;
+		EXCEPTION WHEN undefined_function OR ambiguous_function THEN
+		END;
+	END LOOP;
 	EXECUTE format('ALTER VIEW %s RENAME TO %I', target, 'former/' || former);
 	EXECUTE creation;
 	successor := to_regclass(target);
@@ -142,6 +165,9 @@ BEGIN
 		EXECUTE step;
 	END LOOP;
 	EXECUTE dependents || triggers;
+	IF used <> ARRAY({used_objects}) THEN
+		RAISE dependent_objects_still_exist;
+	END IF;
 	EXECUTE format('DROP VIEW %s', former::regclass);
 EXCEPTION WHEN dependent_objects_still_exist OR undefined_column THEN
 	RAISE dependent_objects_still_exist USING
@@ -151,6 +177,11 @@ EXCEPTION WHEN dependent_objects_still_exist OR undefined_column THEN
 			|| coalesce(' (a constant has another role''s type ' || untrusted || ')', ''),
 		MESSAGE = format('cannot drop a column of view %s because other objects depend on it', target);
 END)sql";
+
+/* The functions and operators of the block's `views`. Built-in ones are not recorded. */
+constexpr char kUsedObjects[] = R"sql(SELECT DISTINCT refobjid FROM pg_rewrite r JOIN pg_depend
+	ON (classid, objid) = ('pg_rewrite'::regclass, r.oid)
+	WHERE ev_class = ANY (views) AND refclassid IN ('pg_proc'::regclass, 'pg_operator'::regclass) ORDER BY 1)sql";
 
 /* Surrounds that block for a peer's view in qdrant. An unchanged view is left alone, so that moves
  * need not wait for its readers. It gains the shard key when the peer first lacks a shard, and then keeps it. */
@@ -170,6 +201,7 @@ DECLARE
 		FROM unnest(names, types, ARRAY[{labels}]) WITH ORDINALITY AS c (name, type, label, place),
 			LATERAL (SELECT place > 3 AND type = 'jsonb') AS k (is_key)
 		WHERE has_key OR NOT is_key);
+	modifier text := '[(][^()]*[)]$';
 	change text;
 BEGIN
 	IF is_remote AND {is_unchanged} AND has_key = had_key AND EXISTS (SELECT FROM pg_rewrite r JOIN pg_depend d
@@ -188,7 +220,9 @@ BEGIN
 		FOR change IN
 			WITH wanted AS (SELECT * FROM unnest(names, types) WITH ORDINALITY AS w (name, type, place))
 			SELECT step FROM (SELECT * FROM pg_attribute WHERE attrelid = remote::regclass AND attnum > 0 AND NOT attisdropped) a
-				FULL JOIN wanted ON name = attname AND replace(type, ' ', '') = replace(format_type(atttypid, atttypmod), ' ', ''),
+				FULL JOIN wanted ON name = attname AND atttypid = type::regtype
+					AND replace(coalesce(substring(type FROM modifier), ''), ' ', '')
+						= replace(coalesce(substring(format_type(atttypid, atttypmod) FROM modifier), ''), ' ', ''),
 				LATERAL (SELECT CASE WHEN name IS NULL THEN format('RENAME %I TO %I', attname, 'former/' || attnum)
 					WHEN attnum IS NULL THEN format('ADD %I %s', name, type) END) AS needed (step)
 			WHERE step IS NOT NULL ORDER BY place NULLS FIRST
@@ -251,7 +285,7 @@ bool has_key_column(const StoredCollection &collection)
 }
 
 /* The view's columns, each written as `pattern`. {0} is the table's column, or `key`. {1} is the view's column, {2} its
- * type. {3} and {4} are its names in the view and in the foreign table, as constants. */
+ * type. {3} and {4} are its names in the view and in the foreign table, and {5} is its type, as constants. */
 std::string view_columns(const StoredCollection &collection, const char *pattern, KeyColumn with = KeyColumn::kWithout,
 						 const std::string &key = "")
 {
@@ -260,8 +294,8 @@ std::string view_columns(const StoredCollection &collection, const char *pattern
 	for (const auto &column : shard::table_columns(schema, with == KeyColumn::kIfAny && has_key_column(collection))) {
 		list += list.empty() ? "" : ", ";
 		list += fmt::format(fmt::runtime(pattern), column.stored.empty() ? key : column.stored,
-							quote_identifier(column.name), column.type, quote_literal(column.name),
-							quote_literal(column.foreign_name));
+							quote_identifier(column.name), postgres::type_sql(column.type), quote_literal(column.name),
+							quote_literal(column.foreign_name), quote_literal(postgres::type_sql(column.type)));
 	}
 	return list;
 }
@@ -352,7 +386,8 @@ bool keeps_columns(const StoredCollection &before, const StoredCollection &after
 std::string replacement_block(const std::string &view, const std::string &query, const std::string &keeps)
 {
 	return fmt::format(fmt::runtime(kReplaceView), fmt::arg("target", quote_literal(view)), fmt::arg("query", query),
-					   fmt::arg("keeps_columns", keeps));
+					   fmt::arg("keeps_columns", keeps), fmt::arg("used_objects", kUsedObjects),
+					   fmt::arg("home", quote_literal(postgres::own_schema())));
 }
 
 std::string do_block(const std::string &block)
@@ -390,7 +425,7 @@ std::string peer_view_script(const StoredCollection &before, const StoredCollect
 		arg("gains_key", has_key_column(after) && lacks_shards(after) && stage == Views::kFinal),
 		arg("names", view_columns(after, "{4}", KeyColumn::kIfAny)),
 		arg("labels", view_columns(after, "{3}", KeyColumn::kIfAny)),
-		arg("types", view_columns(after, "'{2}'", KeyColumn::kIfAny)),
+		arg("types", view_columns(after, "{5}", KeyColumn::kIfAny)),
 		arg("is_unchanged", is_same && from_remote_points(before, {}) == remote), arg("replacement", replacement)));
 }
 

@@ -11,7 +11,6 @@
 #include "collection/catalog/catalog.h"
 #include "collection/catalog/catalog_views.h"
 #include "collection/catalog/view_writes.h"
-#include "postgres/open_schema.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 
@@ -127,7 +126,6 @@ Catalog::DueViews Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 			   is_on ? "CREATE SCHEMA qdrant_remote" : "ALTER SCHEMA qdrant_remote RENAME TO qdrant_remote_former");
 	DueViews due = mend_views(is_peer);
 	set_up_view_writes(is_peer);
-	pool_->run(model::kNoDeadline, postgres::warn_of_open_schema);
 	if (is_on && is_peer && access.socket.empty())
 		warn_unless_preloaded(pool_->conninfo());
 

@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "model/config_fields.h"
+#include "postgres/own_names.h"
 #include "shard/sql/text_sql.h"
 #include "shard/sql/vector_sql.h"
 
@@ -29,7 +30,7 @@ BEGIN
 		WHERE value <> coalesce(
 				(SELECT option_value FROM pg_options_to_table(c.reloptions) WHERE option_name = setting),
 				CASE setting WHEN 'placement' THEN 'cold' ELSE '' END)
-			AND (setting = 'placement' OR to_regproc('point_id_key') IS NOT NULL) -- the extension has version 0.3.0
+			AND (setting = 'placement' OR {}) -- the extension has version 0.3.0
 	LOOP
 		EXECUTE format(CASE wanted.value WHEN '' THEN 'ALTER INDEX %s RESET (%s)' ELSE 'ALTER INDEX %s SET (%s = %s)' END,
 			wanted.index, wanted.setting, wanted.value);
@@ -110,7 +111,7 @@ std::string placing_script(const StoredCollection &stored, Memory most, bool nor
 		if (const model::VectorParams params = vector_column(stored.config, vector).params;
 			params.distance == model::Distance::kCosine && !params.multivector && !shard::has_own_cosine(params))
 			set(vector.column, "normalized", normalizes ? "on" : "");
-	return rows.empty() ? "" : fmt::format(kPlacingScript, rows);
+	return rows.empty() ? "" : fmt::format(kPlacingScript, rows, postgres::has_own("point_id_key(internal)"));
 }
 
 } /* namespace vecext::collection */

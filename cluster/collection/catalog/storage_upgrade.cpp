@@ -7,6 +7,7 @@
 
 #include "collection/catalog/dropped_columns.h"
 #include "model/error.h"
+#include "postgres/own_names.h"
 #include "postgres/sql_error.h"
 #include "postgres/transaction.h"
 
@@ -97,7 +98,7 @@ ALTER TABLE qdrant_storage.shards ADD COLUMN IF NOT EXISTS epoch bigint NOT NULL
 	ADD COLUMN IF NOT EXISTS writes bigint NOT NULL DEFAULT 0,
 	ADD COLUMN IF NOT EXISTS base_epoch bigint NOT NULL DEFAULT 0,
 	ADD COLUMN IF NOT EXISTS base_operation bigint,
-	ADD COLUMN IF NOT EXISTS copy_from point_id;
+	ADD COLUMN IF NOT EXISTS copy_from @point_id@;
 CREATE TABLE IF NOT EXISTS qdrant_storage.journal (
 	collection bigint NOT NULL,
 	shard integer NOT NULL,
@@ -106,9 +107,9 @@ CREATE TABLE IF NOT EXISTS qdrant_storage.journal (
 	request uuid NOT NULL,
 	written timestamptz NOT NULL,
 	weight bigint NOT NULL,
-	ids point_id[] NOT NULL,
-	missing point_id,
-	resume point_id,
+	ids @point_id@[] NOT NULL,
+	missing @point_id@,
+	resume @point_id@,
 	PRIMARY KEY (collection, shard, operation),
 	FOREIGN KEY (collection, shard) REFERENCES qdrant_storage.shards ON DELETE CASCADE
 );
@@ -116,7 +117,7 @@ CREATE INDEX IF NOT EXISTS journal_request ON qdrant_storage.journal (request);
 CREATE TABLE IF NOT EXISTS qdrant_storage.backlog (
 	collection bigint NOT NULL,
 	shard integer NOT NULL,
-	id point_id NOT NULL,
+	id @point_id@ NOT NULL,
 	PRIMARY KEY (collection, shard, id),
 	FOREIGN KEY (collection, shard) REFERENCES qdrant_storage.shards ON DELETE CASCADE
 );
@@ -148,18 +149,27 @@ constexpr char kToFormat6[] = "SELECT";
 constexpr const char *kMigrations[] = {kToFormat2, kToFormat3, kToFormat4, kToFormat5, kToFormat6};
 constexpr int kFormat = 1 + static_cast<int>(std::size(kMigrations));
 
-/* Asks for the newest function that we call: the alias `vector` has one version for all releases. */
-bool has_current_extension(Connection &connection)
+std::string migration_script(int from_format)
 {
-	return connection.command("SELECT WHERE to_regprocedure('payload_texts(jsonb, text, text)') IS NOT NULL").rows() >
-		   0;
+	constexpr std::string_view kPlaceholder = "@point_id@";
+	const std::string type = postgres::type_sql("point_id");
+	std::string script = kMigrations[from_format - 1];
+	for (size_t at = 0; (at = script.find(kPlaceholder, at)) != std::string::npos; at += type.size())
+		script.replace(at, kPlaceholder.size(), type);
+	return script;
+}
+
+/* Asks for the newest function that we call: the alias `vector` has one version for all releases. */
+bool has_current_extension()
+{
+	return postgres::has_own("payload_texts(jsonb, text, text)");
 }
 
 /* Our own server is updated when it starts (postgres/extension_update.h). Another one is
  * updated only where we could not work otherwise. */
 void require_current_extension(Connection &connection)
 {
-	if (has_current_extension(connection))
+	if (has_current_extension())
 		return;
 	const bool is_alias = connection.command("SELECT FROM pg_extension WHERE extname = 'vecext'").rows() == 0;
 	const std::string update = is_alias ? "ALTER EXTENSION vector UPDATE TO 'latest'; ALTER EXTENSION vector UPDATE"
@@ -171,7 +181,10 @@ void require_current_extension(Connection &connection)
 	} catch (const postgres::SqlError &error) {
 		throw model::internal(too_old + ": " + error.what());
 	}
-	if (!has_current_extension(connection))
+	const std::string path = connection.command("SHOW search_path").text(0, 0);
+	postgres::learn_own_names(connection, postgres::own_schema(), connection.types().point_id, model::kNoDeadline);
+	connection.command("SET LOCAL search_path = " + path);
+	if (!has_current_extension())
 		throw model::internal(too_old);
 }
 
@@ -203,14 +216,15 @@ void shorten_pending_lists(Connection &connection)
 /* Another version of Snowball or ICU gives other tokens. Collections rebuild the indexes that have old keys. */
 void mark_changed_text_indexes(Connection &connection)
 {
-	if (connection.command("SELECT WHERE to_regproc('text_index_versions') IS NOT NULL").rows() == 0)
+	if (!postgres::has_own("text_index_versions()"))
 		return;
-	const postgres::Result fields = connection.command(R"(
+	const postgres::Result fields = connection.command(fmt::format(R"(
 UPDATE qdrant_storage.payload_indexes p SET key_version = least(key_version, 1)
-FROM text_index_versions() v, pg_class i, regexp_match(i.relname, '^c([0-9]+)_s[0-9]+_([^_]+)') part, qdrant_storage.collections c
+FROM {} v, pg_class i, regexp_match(i.relname, '^c([0-9]+)_s[0-9]+_([^_]+)') part, qdrant_storage.collections c
 WHERE v.built_with <> v.installed AND i.oid = v.index AND i.relnamespace = 'qdrant_storage'::regnamespace
 	AND p.collection::text = part[1] AND p.index_suffix = part[2] AND c.number = p.collection
-RETURNING to_json(p.path), to_json(c.name), v.library, v.built_with, v.installed)");
+RETURNING to_json(p.path), to_json(c.name), v.library, v.built_with, v.installed)",
+																   postgres::own_call("text_index_versions()", {})));
 	for (int row = 0; row < fields.rows(); row++)
 		spdlog::warn("rebuilding the text index on {} of collection {}: {} has changed from {} to {}",
 					 fields.text(row, 0), fields.text(row, 1), fields.text(row, 2), fields.text(row, 3),
@@ -228,14 +242,21 @@ void upgrade_storage(postgres::Pool &pool)
 		int format = locked_format(connection);
 		require_current_extension(connection);
 		for (; format < kFormat; format++) {
-			connection.command(kMigrations[format - 1]);
+			connection.command(migration_script(format));
 			connection.command("UPDATE qdrant_storage.format SET version = version + 1");
 		}
 		restore_dropped_columns(connection);
 		return connection.command("COMMIT");
 	});
 	pool.run(model::kNoDeadline, shorten_pending_lists);
-	pool.run(model::kNoDeadline, mark_changed_text_indexes);
+	try {
+		pool.run(model::kNoDeadline, mark_changed_text_indexes);
+	} catch (const postgres::SqlError &error) {
+		/* Another role's overload with a default must not stop the start. Nobody could drop it from an embedded server. */
+		if (error.sqlstate() != "42725")
+			throw;
+		spdlog::warn("cannot check the versions of the text indexes: {}", model::bare_text(error));
+	}
 }
 
 } /* namespace vecext::collection */

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "postgres/own_names.h"
 #include "postgres/sql_text.h"
 #include "shard/sql/row_columns.h"
 #include "shard/sql/vector_sql.h"
@@ -16,9 +17,12 @@ namespace vecext::collection {
 
 namespace {
 
-/* NULL before 0.3.0. */
-constexpr char kSchemaOfExtension[] =
-	"(SELECT pronamespace::regnamespace::text FROM pg_proc WHERE oid = to_regprocedure('stored_payload(jsonb)'))";
+/* As a constant. NULL before 0.3.0. */
+std::string schema_of_extension()
+{
+	return postgres::has_own("stored_payload(jsonb)") ? postgres::quote_literal(postgres::own_schema()) + "::text"
+													  : "NULL::text";
+}
 
 /* The version is that of the shard's next operation, so no later update has a lower one. */
 constexpr char kWriteFunction[] = R"sql(
@@ -161,7 +165,7 @@ std::string view_writes_script(const StoredCollection &collection)
 	using postgres::quote_literal;
 	const std::string view = "qdrant." + postgres::quote_identifier(postgres::bounded_name(collection.name));
 	const std::string block =
-		fmt::format(fmt::runtime(kInstallTrigger), fmt::arg("home", kSchemaOfExtension),
+		fmt::format(fmt::runtime(kInstallTrigger), fmt::arg("home", schema_of_extension()),
 					fmt::arg("function", write_function(collection.number)), fmt::arg("view", quote_literal(view)),
 					fmt::arg("body", quote_literal(write_function_text(collection))));
 	return "DO " + quote_literal(block) + ";\n";
@@ -197,10 +201,10 @@ std::string writable_views_query()
 std::string unwritable_views_query()
 {
 	return fmt::format(R"(
-SELECT number FROM qdrant_storage.collections, to_regclass(format('qdrant.%I', view_name)) AS own, {} AS extension (home)
+SELECT number FROM qdrant_storage.collections, to_regclass(format('qdrant.%I', view_name)) AS own, (SELECT {}) AS extension (home)
 WHERE own IS NOT NULL AND NOT EXISTS (SELECT FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
 	WHERE tgrelid = own AND proname = 'write_c' || number AND strpos(prosrc, 'OPERATOR(' || home || '.=)') > 0))",
-					   kSchemaOfExtension);
+					   schema_of_extension());
 }
 
 } /* namespace vecext::collection */

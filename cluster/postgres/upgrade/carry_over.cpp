@@ -84,7 +84,7 @@ std::optional<bool> is_on_known_timeline(Connection &server)
 std::unique_ptr<Connection> connect_to_database(const std::string &conninfo, const std::string &name)
 {
 	auto database = std::make_unique<Connection>(conninfo + " dbname=" + quote_option(name), kNoDeadline);
-	database->configure({{"search_path", "pg_catalog"}});
+	database->configure({{"search_path", kCatalogPath}});
 	return database;
 }
 

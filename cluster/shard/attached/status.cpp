@@ -7,6 +7,7 @@
 
 #include "postgres/nul_escape.h"
 #include "shard/attached/table.h"
+#include "shard/sql/read_target.h"
 #include "shard/shard_schema.h"
 #include "vecext/filter/field_value.h"
 
@@ -30,8 +31,7 @@ std::string has_field_value(const TableShape &shape, const IndexedField &field)
 	const auto [column, rest] = shape.attached->place_of(field.path);
 	if (column && rest.empty() && !column->is_array && !is_fraction(column->type) && !is_time(column->type))
 		return shape.value(*column) + " IS NOT NULL";
-	return fmt::format("payload_has_value({}, {}, '{}')", shape.payload_for(field.path),
-					   postgres::path_literal(field.path), filter::name_of(field_type(field.type)));
+	return has_value_sql(shape.payload_for(field.path), field.path, field.type);
 }
 
 } /* namespace */

@@ -81,7 +81,8 @@ struct FieldPlace {
 
 struct AttachedTextIndex {
 	std::string relation; /* quoted, with its schema */
-	std::string texts;    /* what it holds, in terms of TableShape::subquery() */
+	std::string texts;    /* what it holds, in terms of TableShape::subquery(); a text, text[] or varchar[] */
+	bool is_array = false;
 };
 
 std::string_view first_key(std::string_view path);

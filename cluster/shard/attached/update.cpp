@@ -8,6 +8,7 @@
 
 #include <set>
 
+#include "postgres/own_names.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 #include "shard/attached/conversion.h"
@@ -24,6 +25,8 @@ namespace {
 using postgres::quote_identifier;
 
 using ColumnSet = std::set<const AttachedColumn *>;
+
+constexpr char kPayloadSet[] = "payload_set(jsonb, jsonb, text)";
 
 /* SQL values by the quoted names of their columns. */
 struct Assignments {
@@ -95,9 +98,9 @@ public:
 			return set_below(*request.key, request);
 		Assignments set;
 		for (const AttachedColumn *column : columns_in(request.payload))
-			set.add(*column, column == &table_.payload
-								 ? fmt::format("payload_set({}, {})", schema_.shape.members(), given_value(*column))
-								 : given_value(*column));
+			set.add(*column, column == &table_.payload ? postgres::own_call(kPayloadSet, {schema_.shape.members(),
+																						  given_value(*column), "NULL"})
+													   : given_value(*column));
 		update_payload(set, parameters_.add_jsonb(request.payload) + " AS payload", request.selection);
 	}
 
@@ -121,7 +124,8 @@ public:
 		std::map<const AttachedColumn *, std::string> values;
 		for (const std::string &path : request.keys) {
 			const FieldPlace place = table_.place_of(path);
-			const std::string reduced = "payload_delete(" + schema_.shape.payload_for(path) + ", u.paths)";
+			const std::string reduced =
+				postgres::own_call("payload_delete(jsonb, text[])", {schema_.shape.payload_for(path), "u.paths"});
 			if (place.column && place.rest.empty())
 				values[place.column] = "DEFAULT";
 			else if (place.column)
@@ -267,7 +271,7 @@ private:
 		if (table_.payload.may_update && !given.contains(&table_.payload))
 			row.add(table_.payload, "'{}'::jsonb");
 		const std::string is_new =
-			fmt::format(" WHERE NOT EXISTS (SELECT FROM {} AS t WHERE t.{} = u.id)", table_.relation, id);
+			fmt::format(" WHERE NOT EXISTS (SELECT FROM {} AS t WHERE {})", table_.relation, joined(std::nullopt));
 		const std::string sent = fmt::format(
 			"((SELECT pg_catalog.jsonb_object_agg(u.id::text, u.payload) FROM {}) -> t.{}::text)", rows, id);
 		finish(
@@ -288,7 +292,8 @@ private:
 
 	void set_below(const std::string &path, const model::SetPayload &request)
 	{
-		const std::string patched = "payload_set(" + schema_.shape.payload_for(path) + ", u.payload, u.path)";
+		const std::string patched =
+			postgres::own_call(kPayloadSet, {schema_.shape.payload_for(path), "u.payload", "u.path"});
 		Assignments set;
 		if (const AttachedColumn *column = table_.place_of(path).column)
 			set.add(*column, converted_member(*column, patched));
@@ -305,7 +310,7 @@ private:
 
 	std::string joined(const std::optional<model::Filter> &filter)
 	{
-		return schema_.shape.id() + " = u.id" + (filter ? " AND " + matching(*filter) : "");
+		return schema_.shape.compare_id("=") + "u.id" + (filter ? " AND " + matching(*filter) : "");
 	}
 
 	/* Ids go before the filter. */

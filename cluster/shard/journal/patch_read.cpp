@@ -5,6 +5,7 @@
 #include <bit>
 
 #include "shard/journal/journal.h"
+#include "postgres/own_names.h"
 #include "shard/journal/patch.h"
 #include "shard/journal/replica_rows.h"
 
@@ -195,8 +196,8 @@ private:
 			for (size_t i = next; i < end; i++)
 				push_value(&list, ids[i]);
 			Statement batch;
-			batch.sql =
-				fmt::format("{} id = ANY ({}) ORDER BY id", whole, add_list(&batch.parameters, list, "point_id"));
+			batch.sql = fmt::format("{} id{}ANY ({}) ORDER BY id", whole, postgres::own_operator("="),
+									add_list(&batch.parameters, list, "point_id"));
 			const Result found = select(batch);
 			for (int row = 0; next < end && budget.left() > 0; next++) {
 				push_value(patch_.mutable_covered(), ids[next]);
@@ -217,7 +218,7 @@ private:
 		while (!range->before().empty() && budget.left() > 0) {
 			const auto size = static_cast<int>(budget.next_batch());
 			Statement batch;
-			batch.sql = fmt::format("{} id >= {} ORDER BY id LIMIT {}", whole,
+			batch.sql = fmt::format("{} id{}{} ORDER BY id LIMIT {}", whole, postgres::own_operator(">="),
 									add_id(&batch.parameters, range->before()), size + 1);
 			const Result found = select(batch);
 			int row = 0;

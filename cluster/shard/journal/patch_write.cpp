@@ -5,6 +5,7 @@
  * computed here, from the present ones.
  */
 #include "shard/journal/journal.h"
+#include "postgres/own_names.h"
 #include "shard/journal/patch.h"
 #include "shard/journal/replica_rows.h"
 
@@ -26,14 +27,15 @@ Statement rewind_journal(const ReplicaTables &tables, const journal::Patch &patc
 	const std::string common = add_unsigned(&rewind.parameters, patch.common().operation());
 	const std::string theirs = add_list(&rewind.parameters, touched, "point_id");
 	const std::string covered = add_list(&rewind.parameters, patch.covered(), "point_id");
-	const std::string is_copied = copy_from.empty() ? "true" : "id < " + add_id(&rewind.parameters, copy_from);
+	const std::string is_copied =
+		copy_from.empty() ? "true" : "id" + postgres::own_operator("<") + add_id(&rewind.parameters, copy_from);
 	rewind.sql = fmt::format(
 		"WITH undone AS (DELETE FROM qdrant_storage.journal WHERE {0} AND operation > {2} RETURNING ids),"
 		" repaired AS (DELETE FROM qdrant_storage.backlog WHERE ctid = ANY (ARRAY("
-		"SELECT (SELECT ctid FROM qdrant_storage.backlog WHERE {0} AND id = u.id) FROM unnest({4}) AS u (id))))"
+		"SELECT (SELECT ctid FROM qdrant_storage.backlog WHERE {0} AND id{6}u.id) FROM unnest({4}) AS u (id))))"
 		" INSERT INTO qdrant_storage.backlog SELECT {1}, id FROM (SELECT unnest(ids) FROM undone"
 		" UNION ALL SELECT unnest({3}) EXCEPT SELECT unnest({4})) AS outdated (id) WHERE {5} ON CONFLICT DO NOTHING",
-		tables.own, tables.key, common, theirs, covered, is_copied);
+		tables.own, tables.key, common, theirs, covered, is_copied, postgres::own_operator("="));
 	return rewind;
 }
 
@@ -51,9 +53,9 @@ void write_range(const ReplicaTables &tables, const AdoptedSchema &adopted, cons
 				 Statements *out)
 {
 	Statement scope;
-	scope.sql = "id >= " + add_id(&scope.parameters, range.from());
+	scope.sql = "id" + postgres::own_operator(">=") + add_id(&scope.parameters, range.from());
 	if (!range.before().empty())
-		scope.sql += " AND id < " + add_id(&scope.parameters, range.before());
+		scope.sql += " AND id" + postgres::own_operator("<") + add_id(&scope.parameters, range.before());
 	replace_rows(tables, adopted, std::move(scope), range.rows(), out);
 }
 
@@ -93,7 +95,8 @@ void write_patch(const ReplicaTables &tables, const AdoptedSchema &adopted, cons
 	out->push_back(insert_entries(tables, {patch.entries().data(), static_cast<size_t>(patch.entries_size())}));
 
 	Statement covered;
-	covered.sql = "id = ANY (" + add_list(&covered.parameters, patch.covered(), "point_id") + ")";
+	covered.sql =
+		"id" + postgres::own_operator("=") + "ANY (" + add_list(&covered.parameters, patch.covered(), "point_id") + ")";
 	replace_rows(tables, adopted, std::move(covered), patch.rows(), out);
 	if (patch.has_range() && patch.rewrites() && copy_from.empty()) {
 		write_range(tables, adopted, patch.range(), out);

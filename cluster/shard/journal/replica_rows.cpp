@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "postgres/own_names.h"
 #include "shard/sql/vector_sql.h"
 
 namespace vecext::shard {
@@ -108,11 +109,11 @@ std::string store_rows_sql(const ReplicaTables &tables, const AdoptedSchema &ado
 	if (rows.kind() == journal::Rows::WHOLE)
 		return store_whole_sql(tables, adopted, rows, parameters);
 	if (rows.kind() == journal::Rows::DELETED)
-		return fmt::format("DELETE FROM {} WHERE id = ANY ({}) RETURNING -1 AS added", tables.points,
-						   add_list(parameters, rows.ids(), "point_id"));
+		return fmt::format("DELETE FROM {} WHERE id{}ANY ({}) RETURNING -1 AS added", tables.points,
+						   postgres::own_operator("="), add_list(parameters, rows.ids(), "point_id"));
 	const RowSource source = row_source(adopted, rows, parameters);
-	return fmt::format("UPDATE {} AS t SET ({}) = ROW({}) FROM {} WHERE t.id = u.id RETURNING 0 AS added",
-					   tables.points, source.columns, source.values, source.from);
+	return fmt::format("UPDATE {} AS t SET ({}) = ROW({}) FROM {} WHERE t.id{}u.id RETURNING 0 AS added", tables.points,
+					   source.columns, source.values, source.from, postgres::own_operator("="));
 }
 
 /* A table that has diverged may lose more rows than were counted. */
@@ -236,10 +237,11 @@ void write_changes(const ReplicaTables &tables, const AdoptedSchema &adopted, st
 void replace_rows(const ReplicaTables &tables, const AdoptedSchema &adopted, Statement scope, const journal::Rows &rows,
 				  Statements *out)
 {
-	scope.sql = counting_sql(tables, fmt::format("DELETE FROM {0} WHERE id = ANY (ARRAY(SELECT id FROM {0} WHERE {1}"
-												 " EXCEPT SELECT unnest({2}))) RETURNING -1 AS added",
-												 tables.points, scope.sql,
-												 add_list(&scope.parameters, rows.ids(), "point_id")));
+	scope.sql =
+		counting_sql(tables, fmt::format("DELETE FROM {0} WHERE id{3}ANY (ARRAY(SELECT id FROM {0} WHERE {1}"
+										 " EXCEPT SELECT unnest({2}))) RETURNING -1 AS added",
+										 tables.points, scope.sql, add_list(&scope.parameters, rows.ids(), "point_id"),
+										 postgres::own_operator("=")));
 	out->push_back(std::move(scope));
 	if (rows.ids().empty())
 		return;

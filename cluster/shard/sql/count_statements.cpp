@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "postgres/sql_text.h"
+#include "postgres/own_names.h"
 #include "shard/sql/read_statements.h"
 
 namespace vecext::shard {
@@ -39,6 +40,28 @@ std::string from_surplus(const OwnTarget &target, const FilterDifference &filter
 	return " FROM (SELECT *" + rows + " OFFSET 0) AS t" + where_sql(target, filter.whole.get(), parameters);
 }
 
+std::string index_count_sql(const OwnTarget &target, const std::string &query, bool exact = true)
+{
+	return postgres::own_call("payload_count(regclass, jsonb, boolean, name)",
+							  {postgres::quote_literal(target.table), query, fmt::to_string(exact), "'payload'"});
+}
+
+/* The FROM clause must have `points`. */
+std::string value_counts_sql(const OwnTarget &target, const std::string &query, const std::string &most,
+							 const IndexedField &field, bool exact = true)
+{
+	return postgres::own_call("payload_count_values(regclass, jsonb, integer, text, text, bigint, boolean, name)",
+							  {postgres::quote_literal(target.table), query, most, postgres::path_literal(field.path),
+							   field_type_sql(field.type), "points", fmt::to_string(exact), "'payload'"});
+}
+
+std::string facet_sql(const std::string &payload, const FacetCount &facet, uint64_t limit)
+{
+	return postgres::own_call(
+		"payload_facet(jsonb, text, text, integer)",
+		{payload, postgres::path_literal(facet.key), field_type_sql(facet.type), std::to_string(limit)});
+}
+
 /* No index lists the points that pass must_not, so the others are counted. */
 std::string count_sql(const OwnTarget &target, const PointCount &count, Parameters *parameters)
 {
@@ -48,8 +71,7 @@ std::string count_sql(const OwnTarget &target, const PointCount &count, Paramete
 	const model::Filter &filter = *count.filter;
 	if (!count.exact || target.points <= kFewPoints || !filter.must.empty() || !filter.should.empty() ||
 		filter.min_should)
-		return fmt::format("SELECT payload_count('{}', {}, {})", target.table, parameters->add_jsonb(query->json),
-						   count.exact) +
+		return "SELECT " + index_count_sql(target, parameters->add_jsonb(query->json), count.exact) +
 			   from_lock_on(target.table);
 	const auto others = std::make_shared<model::Filter>();
 	others->should = filter.must_not;
@@ -62,8 +84,8 @@ postgres::Statement facet_by_aggregate(const ReadTarget &target, const FacetCoun
 {
 	Parameters parameters(target.extension.types);
 	std::string sql =
-		fmt::format("SELECT payload_facet({}, {}, {})::text{}", target.schema.shape.payload_for(facet.key),
-					field_sql(facet.key, facet.type), std::min(facet.limit, kMostFacetHits),
+		fmt::format("SELECT {}::text{}",
+					facet_sql(target.schema.shape.payload_for(facet.key), facet, std::min(facet.limit, kMostFacetHits)),
 					from_matches(target, facet.filter.get(), &parameters));
 	return {std::move(parameters), std::move(sql)};
 }
@@ -95,15 +117,15 @@ postgres::Statement facet_statement(const OwnTarget &target, const FacetCount &f
 		return facet_by_aggregate(target, facet);
 	Parameters parameters(target.extension.types);
 	const uint64_t limit = std::min(facet.limit, kMostFacetHits);
-	const std::string field = field_sql(facet.key, facet.type);
 	const bool exact = facet.exact || filter.surplus || target.points <= kMostPointsAlwaysExact;
-	const std::string surplus = filter.surplus ? fmt::format("payload_facet(t.payload, {}, {}){}", field,
-															 kMostFacetHits, from_surplus(target, filter, &parameters))
-											   : "NULL::jsonb";
-	std::string sql = fmt::format(
-		"SELECT payload_count_values('{}', {}, {} + coalesce(jsonb_array_length(hits), 0), {}, points, {})::text,"
-		" hits::text{}, (SELECT {}) AS surplus (hits)",
-		target.table, parameters.add_jsonb(query->json), limit, field, exact, from_own_counters(target), surplus);
+	const std::string surplus =
+		filter.surplus ? facet_sql("t.payload", facet, kMostFacetHits) + from_surplus(target, filter, &parameters)
+					   : "NULL::jsonb";
+	const std::string most = fmt::format("{} + coalesce(jsonb_array_length(hits), 0)", limit);
+	std::string sql =
+		fmt::format("SELECT {}::text, hits::text{}, (SELECT {}) AS surplus (hits)",
+					value_counts_sql(target, parameters.add_jsonb(query->json), most, {facet.key, facet.type}, exact),
+					from_own_counters(target), surplus);
 	return {std::move(parameters), std::move(sql)};
 }
 
@@ -117,15 +139,13 @@ std::string from_counted_values(const OwnTarget &target, const IndexedField &fie
 {
 	constexpr int kMostValues = 100'000;
 	constexpr char kRows[] =
-		" FROM (WITH found AS MATERIALIZED (SELECT payload_count_values('{table}', {filter}, {most}, {field}, points) "
-		"AS hits,"
-		" {total} AS total{counters}),"
+		" FROM (WITH found AS MATERIALIZED (SELECT {hits} AS hits, {total} AS total{counters}),"
 		" hit AS MATERIALIZED (SELECT value, count FROM found, jsonb_to_recordset(hits) AS x (value jsonb, count "
 		"bigint)),"
 		" rest AS MATERIALIZED (SELECT CASE WHEN jsonb_array_length(hits) < {most}"
 		" THEN total - (SELECT coalesce(sum(count), 0)::bigint FROM hit) END AS count FROM found),"
 		" nulls AS MATERIALIZED (SELECT count AS rest,"
-		" CASE WHEN count > 0 THEN payload_count('{table}', {null_filter}) ELSE 0 END AS count FROM rest)"
+		" CASE WHEN count > 0 THEN {nulls} ELSE 0 END AS count FROM rest)"
 		" SELECT {payload} AS payload, weight FROM (TABLE hit UNION ALL SELECT 'null', count FROM nulls) AS v (value, "
 		"weight)"
 		" WHERE weight > 0 UNION ALL SELECT '{{}}', rest - count FROM nulls WHERE rest IS DISTINCT FROM count) AS t";
@@ -142,11 +162,11 @@ std::string from_counted_values(const OwnTarget &target, const IndexedField &fie
 		rest = rest.substr(0, dot == std::string_view::npos ? 0 : dot);
 	}
 	const std::string all = json_of(filter), null_filter = json_of(nulls);
-	return fmt::format(
-		fmt::runtime(kRows), arg("table", target.table), arg("filter", all), arg("most", kMostValues),
-		arg("field", field_sql(field.path, field.type)), arg("counters", from_own_counters(target)),
-		arg("total", filter.must.empty() ? "points" : fmt::format("payload_count('{}', {})", target.table, all)),
-		arg("null_filter", null_filter), arg("payload", payload));
+	return fmt::format(fmt::runtime(kRows),
+					   arg("hits", value_counts_sql(target, all, std::to_string(kMostValues), field)),
+					   arg("most", kMostValues), arg("counters", from_own_counters(target)),
+					   arg("total", filter.must.empty() ? "points" : index_count_sql(target, all)),
+					   arg("nulls", index_count_sql(target, null_filter)), arg("payload", payload));
 }
 
 postgres::Statement more_than_statement(const ReadTarget &target, const model::Filter &filter, uint64_t count)
@@ -170,13 +190,15 @@ postgres::Statement field_counts_statement(const OwnTarget &target, const std::v
 {
 	const bool is_direct = target.extension.reads_indexes;
 	std::vector<std::string> counts;
-	for (const IndexedField &field : fields) {
-		const std::string arguments = field_sql(field.path, field.type);
+	counts.reserve(fields.size());
+	for (const IndexedField &field : fields)
 		counts.push_back(is_direct
-							 ? fmt::format("points - payload_count_missing('{}', {}, points <= {})", target.table,
-										   arguments, kFewPoints)
-							 : fmt::format("count(*) FILTER (WHERE payload_has_value(t.payload, {}))", arguments));
-	}
+							 ? "points - " +
+								   postgres::own_call("payload_count_missing(regclass, text, text, boolean, name)",
+													  {postgres::quote_literal(target.table),
+													   postgres::path_literal(field.path), field_type_sql(field.type),
+													   fmt::format("points <= {}", kFewPoints), "'payload'"})
+							 : "count(*) FILTER (WHERE " + has_value_sql("t.payload", field.path, field.type) + ")");
 	return {.sql = fmt::format("SELECT unnest(ARRAY[{}]){}", fmt::join(counts, ", "),
 							   is_direct ? from_own_counters(target) : target.from)};
 }

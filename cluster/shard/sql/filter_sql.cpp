@@ -14,6 +14,7 @@
 #include "model/json_writer.h"
 #include "model/stored_json.h"
 #include "postgres/nul_escape.h"
+#include "postgres/own_names.h"
 #include "shard/attached/column_filter.h"
 #include "shard/attached/table.h"
 #include "vecext/filter/field_value.h"
@@ -502,8 +503,11 @@ struct PartialIndexes {
 		if (index == schema.payload_indexes.end() || index->second.schema.nested)
 			return;
 		define(index->second.suffix + ending,
-			   "payload ~@ payload_test_query(" + postgres::path_literal(path) + ", '" + test + "', 'true', " +
-				   postgres::json_literal(test_schema(&index->second.schema, path, test)) + ")");
+			   "payload" + postgres::own_operator("~@") +
+				   postgres::own_call(
+					   "payload_test_query(pg_catalog.text, pg_catalog.text, pg_catalog.jsonb, pg_catalog.jsonb)",
+					   {postgres::path_literal(path), "'" + test + "'", "'true'",
+						postgres::json_literal(test_schema(&index->second.schema, path, test))}));
 	}
 
 	void define(const std::string &suffix, const std::string &predicate)
@@ -647,19 +651,15 @@ private:
 	static std::string leaf(const Source &source, const std::string &test, const std::string &value,
 							const std::string &schema)
 	{
-		std::string text =
-			"payload_test(" + source.json + ", " + postgres::path_literal(source.path) + ", '" + test + "'";
-		if (!value.empty())
-			text += ", " + value;
-		if (!schema.empty())
-			text += ", " + postgres::json_literal(schema);
-		return text + ")";
+		return postgres::own_call("payload_test(jsonb, text, text, jsonb, jsonb)",
+								  {source.json, postgres::path_literal(source.path), "'" + test + "'", value,
+								   schema.empty() ? "NULL" : postgres::json_literal(schema)});
 	}
 
 	std::string path_leaf(const std::string &path, const std::string &test) const
 	{
 		const std::string schema = test_schema(schema_.payload_index(path), path, test);
-		return leaf(source_of(path, test), test, schema.empty() ? "" : "'true'", schema);
+		return leaf(source_of(path, test), test, "'true'", schema);
 	}
 
 	std::string render(const model::IsEmptyCondition &empty) { return path_leaf(empty.key, "is_empty"); }
@@ -686,8 +686,9 @@ private:
 
 	std::string render(const model::SliceCondition &slice)
 	{
-		return "(point_slice(" + hashed_id() + ", " + parameters_->add_integer(static_cast<int64_t>(slice.total)) +
-			   ") = " + parameters_->add_integer(static_cast<int64_t>(slice.index)) + ")";
+		const std::string total = parameters_->add_integer(static_cast<int64_t>(slice.total));
+		return "(" + postgres::own_call("point_slice(point_id, bigint)", {hashed_id(), total}) + " = " +
+			   parameters_->add_integer(static_cast<int64_t>(slice.index)) + ")";
 	}
 
 	/* PostgreSQL expects a bare "=" to hold for 0.5 % of the rows, and would plan for a rare filter.
@@ -697,8 +698,10 @@ private:
 		std::string shards;
 		for (const uint32_t shard : ring.shards)
 			shards += (shards.empty() ? "" : ",") + std::to_string(shard);
-		return "coalesce(point_ring(" + hashed_id() + ", " + std::to_string(ring.version) + ", '{" + shards +
-			   "}') = " + parameters_->add_integer(ring.shard) + ", false)";
+		return "coalesce(" +
+			   postgres::own_call("point_ring(point_id, integer, integer[])",
+								  {hashed_id(), std::to_string(ring.version), "'{" + shards + "}'"}) +
+			   " = " + parameters_->add_integer(ring.shard) + ", false)";
 	}
 
 	std::string render(const model::NestedCondition &nested)

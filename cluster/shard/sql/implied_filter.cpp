@@ -445,7 +445,8 @@ bool add_read_fields(const RowTree &tree, const ShardSchema &schema, std::set<st
 std::string field_value_sql(const std::string &payload, std::string_view path)
 {
 	const size_t dot = path.find('.');
-	const std::string member = fmt::format("({} -> {})", payload, postgres::quote_literal(path.substr(0, dot)));
+	const std::string member = fmt::format("({} OPERATOR(pg_catalog.->) {}::pg_catalog.text)", payload,
+										   postgres::quote_literal(path.substr(0, dot)));
 	return dot == std::string_view::npos ? member : field_value_sql(member, path.substr(dot + 1));
 }
 

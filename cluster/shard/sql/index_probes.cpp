@@ -8,6 +8,7 @@
 #include <array>
 #include <cmath>
 
+#include "postgres/own_names.h"
 #include "shard/sql/search_settings.h"
 
 namespace vecext::shard {
@@ -18,11 +19,11 @@ namespace {
 constexpr char kProbeSql[] = R"(SELECT pg_table_size({table}::regclass), a.amname::text, pg_get_indexdef(i.indexrelid),
 	pg_relation_size(i.indexrelid), pg_stat_get_numscans(i.indexrelid), i.indisvalid,
 	CASE WHEN may_read THEN CASE a.amname
-		WHEN 'hnsw' THEN hnsw_pending_rows(i.indexrelid)
-		WHEN 'inverted' THEN inverted_pending_rows(i.indexrelid) END END,
+		WHEN 'hnsw' THEN {hnsw_pending}
+		WHEN 'inverted' THEN {inverted_pending} END END,
 	CASE WHEN may_read AND {with_stats} THEN CASE a.amname
-		WHEN 'hnsw' THEN to_json(hnsw_stats(i.indexrelid))::text
-		WHEN 'inverted' THEN to_json(inverted_stats(i.indexrelid))::text END END,
+		WHEN 'hnsw' THEN to_json({hnsw_stats})::text
+		WHEN 'inverted' THEN to_json({inverted_stats})::text END END,
 	p.phase,
 	CASE WHEN p.tuples_total > 0 OR p.blocks_total = 0 THEN p.tuples_done ELSE p.blocks_done END,
 	CASE WHEN p.tuples_total > 0 THEN p.tuples_total ELSE p.blocks_total END
@@ -36,12 +37,13 @@ LEFT JOIN pg_stat_progress_create_index p
 LATERAL (SELECT i.indisvalid AND (pg_has_role(c.relowner, 'USAGE') OR pg_has_role('pg_read_all_stats', 'USAGE'))) AS r (may_read)
 ORDER BY n.place)";
 
-/* At most one row. The function is strict, so it skips an index that it would refuse. */
-constexpr char kRecallStatsSql[] = R"(SELECT {columns} FROM hnsw_recall_stats((
+/* At most one row. hnsw_recall_stats() is strict, so it skips an index that it would refuse. */
+constexpr char kRecallStatsSql[] =
+	"SELECT {} FROM {} AS s WHERE s.expected_recall IS NOT NULL AND s.measured_at IS NOT NULL";
+constexpr char kReadableGraph[] = R"(
 	SELECT c.oid FROM pg_class c JOIN pg_index i ON i.indexrelid = c.oid JOIN pg_am a ON a.oid = c.relam
 	WHERE c.oid = to_regclass($1::text) AND c.relkind = 'i' AND i.indisvalid AND a.amname = 'hnsw'
-		AND (pg_has_role(c.relowner, 'USAGE') OR pg_has_role('pg_read_all_stats', 'USAGE')))::regclass, 10) AS s
-WHERE s.expected_recall IS NOT NULL AND s.measured_at IS NOT NULL)";
+		AND (pg_has_role(c.relowner, 'USAGE') OR pg_has_role('pg_read_all_stats', 'USAGE')))";
 
 /* A search that may not raise its ef has no target. It is compared with the default one. */
 constexpr char kExpectedRecallColumns[] = "s.expected_recall, coalesce(s.target_recall, 0.95)";
@@ -50,14 +52,14 @@ constexpr char kExpectedRecallColumns[] = "s.expected_recall, coalesce(s.target_
 constexpr char kRecallCurveColumn[] = R"(json_build_object('graph', s.graph, 'target_recall', s.target_recall,
 	'hnsw_ef', s.ef_search, 'expected_recall', s.expected_recall, 'measured_at', s.measured_at, 'stale', s.stale,
 	'curve', ARRAY(SELECT json_build_object('limit', p.k, 'hnsw_ef', p.ef_search, 'recall', p.recall)
-		FROM hnsw_recall_curve(to_regclass($1::text)) AS p
-		WHERE p.graph = CASE WHEN s.graph IN (SELECT graph FROM hnsw_recall_curve(to_regclass($1::text)))
+		FROM {0} AS p
+		WHERE p.graph = CASE WHEN s.graph IN (SELECT graph FROM {0})
 			THEN s.graph ELSE 'pages' END
 		ORDER BY p.k, p.ef_search))::text)";
 
 /* Only the catalog knows the kind of an attached table's index. */
-constexpr char kDenseRecallSql[] = R"(SELECT CASE a.amname WHEN 'inverted' THEN inverted_recall({0}, {2})
-	ELSE hnsw_recall({0}, {1}) END FROM pg_class c JOIN pg_am a ON a.oid = c.relam WHERE c.oid = {3})";
+constexpr char kDenseRecallSql[] = R"(SELECT CASE a.amname WHEN 'inverted' THEN {}
+	ELSE {} END FROM pg_class c JOIN pg_am a ON a.oid = c.relam WHERE c.oid = {})";
 
 enum ProbeColumn : uint8_t {
 	kTableBytesColumn,
@@ -114,15 +116,18 @@ postgres::Result with_indexes_fixed(postgres::Connection &connection, const std:
 }
 
 /* Also gives the connection the settings of a search without parameters. */
-postgres::Statement prepare_recall_stats(const char *columns, const std::string &index, const ShardSchema &schema,
-										 const VectorColumn &vector, postgres::Connection *connection)
+postgres::Statement prepare_recall_stats(const std::string &columns, const std::string &index,
+										 const ShardSchema &schema, const VectorColumn &vector,
+										 postgres::Connection *connection)
 {
 	VectorSearch search;
 	search.ef = std::max<uint64_t>(vector.hnsw.ef_construct, 10);
 	search.aim.raises_ef = schema.may_raise_ef;
 	apply_search_settings(vector, search, connection);
-	postgres::Statement probe{postgres::Parameters(connection->types()),
-							  fmt::format(fmt::runtime(kRecallStatsSql), fmt::arg("columns", columns))};
+	postgres::Statement probe{
+		postgres::Parameters(connection->types()),
+		fmt::format(kRecallStatsSql, columns,
+					postgres::own_call("hnsw_recall_stats(regclass, integer)", {kReadableGraph, "10"}))};
 	probe.parameters.add_text(index);
 	return probe;
 }
@@ -135,7 +140,12 @@ ProbedTable probe_indexes(postgres::Pool &pool, const std::string &table, const 
 	postgres::Statement probe{postgres::Parameters(pool.types())};
 	const std::string table_sql = probe.parameters.add_text(table), names_sql = probe.parameters.add_texts(names),
 					  successor_sql = probe.parameters.add_text(successor);
-	probe.sql = fmt::format(fmt::runtime(kProbeSql), fmt::arg("table", table_sql), fmt::arg("names", names_sql),
+	const auto of_index = [](const char *signature) { return postgres::own_call(signature, {"i.indexrelid"}); };
+	probe.sql = fmt::format(fmt::runtime(kProbeSql), fmt::arg("hnsw_pending", of_index("hnsw_pending_rows(regclass)")),
+							fmt::arg("inverted_pending", of_index("inverted_pending_rows(regclass)")),
+							fmt::arg("hnsw_stats", of_index("hnsw_stats(regclass)")),
+							fmt::arg("inverted_stats", of_index("inverted_stats(regclass)")),
+							fmt::arg("table", table_sql), fmt::arg("names", names_sql),
 							fmt::arg("successor", successor_sql), fmt::arg("with_stats", request.with_stats));
 	const postgres::Result result = pool.run(deadline, [&](postgres::Connection &connection) {
 		return with_indexes_fixed(connection, table, probe, deadline);
@@ -152,13 +162,19 @@ std::vector<double> probe_recall(postgres::Pool &pool, const std::string &table,
 {
 	postgres::Statement probe{postgres::Parameters(pool.types())};
 	const std::string relation = probe.parameters.add_text(index) + "::regclass";
-	const std::string arguments = fmt::format("{}, {}, {}", relation, request.sample, request.limit);
+	const auto recall_sql = [&](const std::string &function, const std::string &effort) {
+		return postgres::own_call(function + "(regclass, integer, integer, integer)",
+								  {relation, std::to_string(request.sample), std::to_string(request.limit), effort});
+	};
 	const auto measure = [&](uint32_t ef) {
 		/* As an argument, the ef wins over the index's option target_recall. */
-		probe.sql = vector.varies_in_size()
-						? fmt::format("SELECT inverted_recall({})", arguments)
-						: fmt::format(kDenseRecallSql, arguments, ef,
-									  std::min(std::lround(effort_of_lists(ef, {})), 10000L), relation);
+		probe.sql =
+			vector.varies_in_size()
+				? "SELECT " + recall_sql("inverted_recall", "NULL")
+				: fmt::format(kDenseRecallSql,
+							  recall_sql("inverted_recall",
+										 std::to_string(std::min(std::lround(effort_of_lists(ef, {})), 10000L))),
+							  recall_sql("hnsw_recall", std::to_string(ef)), relation);
 		VectorSearch search;
 		search.ef = ef;
 		const postgres::Result result = pool.run(deadline, [&](postgres::Connection &connection) {
@@ -202,7 +218,9 @@ std::optional<std::string> probe_recall_curve(postgres::Pool &pool, const std::s
 	return pool.run(deadline, [&](postgres::Connection &connection) -> std::optional<std::string> {
 		if (!connection.extension().aims_at_recall)
 			return std::nullopt;
-		const auto probe = prepare_recall_stats(kRecallCurveColumn, index, schema, vector, &connection);
+		const std::string curve = postgres::own_call("hnsw_recall_curve(regclass)", {"to_regclass($1::text)"});
+		const auto probe =
+			prepare_recall_stats(fmt::format(kRecallCurveColumn, curve), index, schema, vector, &connection);
 		const postgres::Result result = with_indexes_fixed(connection, table, probe, deadline);
 		return result.rows() > 0 ? std::optional(result.text(0, 0)) : std::nullopt;
 	});

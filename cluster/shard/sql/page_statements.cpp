@@ -5,9 +5,12 @@
  */
 #include <fmt/format.h>
 
+#include <functional>
+
 #include <algorithm>
 
 #include "postgres/nul_escape.h"
+#include "postgres/own_names.h"
 #include "shard/attached/column_filter.h"
 #include "shard/sql/read_statements.h"
 
@@ -24,7 +27,8 @@ struct StartSql {
 	std::string operator()(double value) const { return parameters->add_number(value); }
 	std::string operator()(const std::string &datetime) const
 	{
-		return "(payload_datetimes(jsonb_build_object('at', " + parameters->add_text(datetime) + "), 'at'))[1]";
+		const std::string object = "jsonb_build_object('at', " + parameters->add_text(datetime) + ")";
+		return "(" + postgres::own_call("payload_datetimes(jsonb, text)", {object, "'at'"}) + ")[1]";
 	}
 };
 
@@ -39,8 +43,9 @@ struct ValueOrder {
 const char *values_function(model::PayloadFieldType type)
 {
 	if (type == model::PayloadFieldType::kFloat)
-		return "payload_distinct_floats";
-	return type == model::PayloadFieldType::kDatetime ? "payload_distinct_datetimes" : "payload_distinct_integers";
+		return "payload_distinct_floats(jsonb, text)";
+	return type == model::PayloadFieldType::kDatetime ? "payload_distinct_datetimes(jsonb, text)"
+													  : "payload_distinct_integers(jsonb, text)";
 }
 
 bool descends(const OrderedPage &page)
@@ -52,8 +57,8 @@ ValueOrder value_order(const ReadTarget &target, const OrderedPage &page, Parame
 {
 	const model::OrderBy &order = page.order_by;
 	const std::string start = order.start_from ? std::visit(StartSql{parameters}, *order.start_from) : "NULL";
-	return {.values = fmt::format("{}({}, {})", values_function(page.type), target.schema.shape.payload_for(order.key),
-								  postgres::path_literal(order.key)),
+	return {.values = postgres::own_call(values_function(page.type), {target.schema.shape.payload_for(order.key),
+																	  postgres::path_literal(order.key)}),
 			.start = start,
 			.from_start = order.start_from ? (descends(page) ? "<= " : ">= ") + start : "",
 			.direction = descends(page) ? "DESC" : "ASC"};
@@ -74,11 +79,8 @@ uint64_t matches_to_try(const SplitFilter &filter, uint64_t limit)
 	return filter.wide.must.empty() ? limit : (limit * 3 / 2 + 20) * filter.one_in;
 }
 
-/* A call of a function of the extension that returns the addresses of rows. */
-struct RowChoice {
-	const char *function;
-	std::string arguments{}; /* those after the limit, each with its comma */
-};
+/* A call of a function of the extension that returns the addresses of rows. Empty if it has none. */
+using RowChoice = std::function<std::string(const std::string &query, const std::string &wanted)>;
 
 /* Matches of `rest` that include the chosen ones. OFFSET 0 keeps the planner from serving the order by a scan of the
  * whole primary key. */
@@ -86,15 +88,16 @@ std::string chosen_rows(const OwnTarget &target, const RowChoice &choice, const 
 						Parameters *parameters)
 {
 	const std::optional<PayloadQuery> query = direct_query(target, filter.rest);
-	if (!query)
+	if (!query || !choice)
 		return from_matches(target, filter.rest.get(), parameters);
 	const uint64_t wanted = std::min<uint64_t>(matches_to_try(filter, limit), INT64_MAX / 2) + query->excluded.size();
 	const std::string json = parameters->add_jsonb(query->json);
-	const std::string call = fmt::format("{}('{}', {}, {}{})", choice.function, target.table, json,
-										 parameters->add_integer(static_cast<int64_t>(wanted)), choice.arguments);
-	return fmt::format(
-		" FROM (SELECT *{} WHERE ctid = ANY ((SELECT {})::tid[]) OFFSET 0) AS t WHERE {}", target.from, call,
-		query->excluded.empty() ? "true" : "t.id <> ALL (" + parameters->add_point_ids(query->excluded) + ")");
+	const std::string call = choice(json, parameters->add_integer(static_cast<int64_t>(wanted)));
+	return fmt::format(" FROM (SELECT *{} WHERE ctid = ANY ((SELECT {})::tid[]) OFFSET 0) AS t WHERE {}", target.from,
+					   call,
+					   query->excluded.empty() ? "true"
+											   : "t.id" + postgres::own_operator("<>") + "ALL (" +
+													 parameters->add_point_ids(query->excluded) + ")");
 }
 
 /* The first of the ordered `rows` that pass the wide conditions. The outer query turns only these into text.
@@ -122,12 +125,16 @@ PointStatement select_page(PointStatement statement, const ReadTarget &target, s
 PointStatement page_statement(const OwnTarget &target, const ScrollPage &page, const SplitFilter &filter)
 {
 	PointStatement statement(target, page.selection);
-	const std::string start = page.from ? statement.parameters.add_point_id(*page.from) : "NULL::point_id";
-	const RowChoice choice{"payload_first_by_key", ", " + start};
+	const std::string start = page.from ? statement.parameters.add_point_id(*page.from) : "";
+	RowChoice choice;
+	if (can_find_first_by_key())
+		choice = [&](const std::string &query, const std::string &wanted) {
+			return first_by_key_sql(target, query, wanted, start);
+		};
 	std::string rows = filter.rest ? chosen_rows(target, choice, filter, page.limit, &statement.parameters)
 								   : target.from + " WHERE true";
 	if (page.from)
-		rows += " AND t.id >= " + start;
+		rows += " AND t.id" + postgres::own_operator(">=") + start;
 	return select_page(std::move(statement), target, rows + " ORDER BY t.id", filter, page.limit);
 }
 
@@ -144,9 +151,9 @@ PointStatement page_statement(const OwnTarget &target, const OrderedPage &page, 
 {
 	PointStatement statement(target, page.selection);
 	const ValueOrder order = value_order(target, page, &statement.parameters);
-	const RowChoice choice{
-		"payload_first_by_value",
-		fmt::format(", {}, {}, {}", field_sql(page.order_by.key, page.type), descends(page), order.start)};
+	const RowChoice choice = [&](const std::string &query, const std::string &wanted) {
+		return first_by_value_sql(target, query, wanted, {page.order_by.key, page.type}, descends(page), order.start);
+	};
 	const std::string rows = chosen_rows(target, choice, filter, page.limit, &statement.parameters);
 	return select_page(std::move(statement), target, rows_by_value(rows, order), filter, page.limit, ", t.value");
 }
@@ -166,7 +173,11 @@ PointStatement page_statement(const AttachedTarget &target, const OrderedPage &p
 PointStatement page_statement(const OwnTarget &target, const Sample &sample, const SplitFilter &filter)
 {
 	PointStatement statement(target, sample.selection);
-	const std::string rows = chosen_rows(target, {"payload_sample"}, filter, sample.limit, &statement.parameters);
+	const RowChoice choice = [&](const std::string &query, const std::string &wanted) {
+		return postgres::own_call("payload_sample(regclass, jsonb, bigint, name)",
+								  {postgres::quote_literal(target.table), query, wanted, "'payload'"});
+	};
+	const std::string rows = chosen_rows(target, choice, filter, sample.limit, &statement.parameters);
 	return select_page(std::move(statement), target, rows + " ORDER BY random()", filter, sample.limit);
 }
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "postgres/own_names.h"
 #include "shard/attached/wide_numbers.h"
 #include "shard/sql/vector_sql.h"
 #include "postgres/nul_escape.h"
@@ -52,9 +53,10 @@ void PointColumns::add_payload(const TableShape &shape, const PayloadSelection &
 		return;
 	std::string json = shape.payload();
 	if (payload.kind != PayloadSelection::kAll)
-		json = (payload.kind == PayloadSelection::kInclude ? "payload_include(" : "payload_exclude(") + json + ", " +
-			   parameters->add_texts(payload.paths) + ")";
-	sql_ += extension.reads_indexes ? ", payload_json(" + json + ")" : ", " + json + "::text";
+		json = postgres::own_call(payload.kind == PayloadSelection::kInclude ? "payload_include(jsonb, text[])"
+																			 : "payload_exclude(jsonb, text[])",
+								  {json, parameters->add_texts(payload.paths)});
+	sql_ += extension.reads_indexes ? ", " + postgres::own_call("payload_json(jsonb)", {json}) : ", " + json + "::text";
 }
 
 std::optional<model::Payload> PointColumns::payload(const postgres::Result &result, int row, int first) const

@@ -5,6 +5,7 @@
 
 #include "model/rows.h"
 #include "postgres/nul_escape.h"
+#include "postgres/own_names.h"
 #include "shard/attached/table.h"
 #include "shard/sql/read_statements.h"
 #include "shard/sql/search_settings.h"
@@ -64,8 +65,10 @@ std::string sieve_sql(const ReadTarget &target, const Sieve &sieve, Parameters *
 		return where_sql(target, filter, parameters);
 	const auto &fill = std::get<GroupFill>(sieve);
 	const auto number = [](uint64_t n) { return std::to_string(std::min<uint64_t>(n, INT32_MAX)); };
-	return " WHERE payload_fills_group(" + target.schema.shape.payload_for(fill.path) + ", " +
-		   postgres::path_literal(fill.path) + ", " + number(fill.groups) + ", " + number(fill.size) + ")" +
+	return " WHERE " +
+		   postgres::own_call("payload_fills_group(jsonb, text, integer, integer)",
+							  {target.schema.shape.payload_for(fill.path), postgres::path_literal(fill.path),
+							   number(fill.groups), number(fill.size)}) +
 		   limit_sql(fill.points);
 }
 

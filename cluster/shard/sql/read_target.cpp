@@ -9,11 +9,16 @@
 #include <bit>
 
 #include "postgres/nul_escape.h"
+#include "postgres/own_names.h"
 #include "vecext/filter/field_value.h"
 
 namespace vecext::shard {
 
 namespace {
+
+/* Before 0.5.0, the extension has only the second. */
+constexpr char kFirstById[] = "payload_first_by_point_id(regclass, jsonb, bigint, point_id, name)";
+constexpr char kFirstByAnyKey[] = "payload_first_by_key(regclass, jsonb, bigint, anyelement, name)";
 
 std::string from_sized(const std::string &rows, uint64_t points)
 {
@@ -65,9 +70,37 @@ bool is_whole_filter(const std::optional<PayloadQuery> &query)
 	return query && query->excluded.empty();
 }
 
-std::string field_sql(const std::string &path, model::PayloadFieldType type)
+std::string field_type_sql(model::PayloadFieldType type)
 {
-	return fmt::format("{}, '{}'", postgres::path_literal(path), filter::name_of(field_type(type)));
+	return fmt::format("'{}'", filter::name_of(field_type(type)));
+}
+
+std::string has_value_sql(const std::string &payload, const std::string &path, model::PayloadFieldType type)
+{
+	return postgres::own_call("payload_has_value(jsonb, text, text)",
+							  {payload, postgres::path_literal(path), field_type_sql(type)});
+}
+
+bool can_find_first_by_key()
+{
+	return postgres::has_own(kFirstById) || postgres::has_own(kFirstByAnyKey);
+}
+
+std::string first_by_key_sql(const OwnTarget &target, const std::string &query, const std::string &wanted,
+							 const std::string &start)
+{
+	return postgres::own_call(postgres::has_own(kFirstById) ? kFirstById : kFirstByAnyKey,
+							  {postgres::quote_literal(target.table), query, wanted,
+							   start.empty() ? "NULL::" + postgres::type_sql("point_id") : start, "'payload'"});
+}
+
+std::string first_by_value_sql(const OwnTarget &target, const std::string &query, const std::string &wanted,
+							   const IndexedField &field, bool descending, const std::string &start)
+{
+	return postgres::own_call(
+		"payload_first_by_value(regclass, jsonb, bigint, text, text, boolean, double precision, name)",
+		{postgres::quote_literal(target.table), query, wanted, postgres::path_literal(field.path),
+		 field_type_sql(field.type), descending ? "true" : "false", start, "'payload'"});
 }
 
 } /* namespace vecext::shard */

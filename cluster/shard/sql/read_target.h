@@ -48,8 +48,19 @@ std::string from_matches(const ReadTarget &target, const model::Filter *filter, 
 std::optional<PayloadQuery> direct_query(const OwnTarget &target, const SharedFilter &filter);
 bool is_whole_filter(const std::optional<PayloadQuery> &query);
 
-/* The arguments `path` and `type` of those functions. */
-std::string field_sql(const std::string &path, model::PayloadFieldType type);
+/* The argument `type` of those functions. */
+std::string field_type_sql(model::PayloadFieldType type);
+
+std::string has_value_sql(const std::string &payload, const std::string &path, model::PayloadFieldType type);
+
+/* False if the extension is older than 0.5.0, and another role could overload its function. */
+bool can_find_first_by_key();
+
+/* Addresses of rows that include the first `wanted` matches of `query`. For ids, `start` may be empty. */
+std::string first_by_key_sql(const OwnTarget &target, const std::string &query, const std::string &wanted,
+							 const std::string &start);
+std::string first_by_value_sql(const OwnTarget &target, const std::string &query, const std::string &wanted,
+							   const IndexedField &field, bool descending, const std::string &start);
 
 /* A prepared statement keeps its plan until the next ANALYZE, and a plan for few rows scans the table.
  * This comment makes it a new statement whenever the shard has doubled. */

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "postgres/own_names.h"
 #include "vecext/filter/field_value.h"
 
 namespace vecext::shard {
@@ -22,8 +23,8 @@ bool names_ids(const model::RowTree &condition)
 
 std::string irregular_sql(const std::string &path, const PayloadIndex &index)
 {
-	return fmt::format("NOT payload_is_plain({}, '{}')", field_value_sql("payload", path),
-					   filter::name_of(field_type(index.schema.type)));
+	return "NOT " + postgres::own_call("payload_is_plain(pg_catalog.jsonb, pg_catalog.text)",
+									   {field_value_sql("payload", path), field_type_sql(index.schema.type)});
 }
 
 } /* namespace */

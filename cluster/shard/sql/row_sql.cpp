@@ -7,6 +7,7 @@
 
 #include "model/error.h"
 #include "model/json_writer.h"
+#include "postgres/own_names.h"
 #include "shard/sql/read_statements.h"
 #include "shard/sql/text_sql.h"
 #include "shard/sql/tree_sql.h"
@@ -19,7 +20,10 @@ using rows::Read;
 namespace {
 
 /* Groups and counts of texts have no id, but a row without one has another meaning. */
-constexpr char kAnyId[] = "'0'::point_id";
+std::string any_id()
+{
+	return "'0'::" + postgres::type_sql("point_id");
+}
 
 std::string sort_sql(const std::string &key, rows::Direction direction)
 {
@@ -77,8 +81,8 @@ private:
 				hidden += " AND " + trees_.of(condition);
 		}
 		if (read_.from)
-			open += fmt::format(" AND t.id {} {}",
-								query_.kind == Read::kScanDown ? "<=" : ">=", parameters_.add_point_id(*read_.from));
+			open += fmt::format(" AND t.id{}{}", postgres::own_operator(query_.kind == Read::kScanDown ? "<=" : ">="),
+								parameters_.add_point_id(*read_.from));
 		return hidden.empty() ? open : fmt::format("{} AND coalesce(true{}, false)", open, hidden);
 	}
 
@@ -129,26 +133,23 @@ private:
 
 	bool indexes_decide() const { return indexes_.is_exact() && may_read_indexes(); }
 
-	/* Addresses that include the first `wanted` points of the filter that also pass `more`. */
-	std::string first_addresses(const char *function, const model::Filter &more, uint64_t wanted,
-								const std::string &arguments)
+	/* The query for the points of the filter that also pass `more`. */
+	std::string query_with(model::Filter more)
 	{
-		model::Filter both = more;
-		both.must.insert(both.must.end(), filter_.must.begin(), filter_.must.end());
-		return fmt::format("{}('{}', {}, {}, {})", function, target_.table,
-						   parameters_.add_jsonb(payload_query(both, target_.schema).value().json), wanted, arguments);
+		more.must.insert(more.must.end(), filter_.must.begin(), filter_.must.end());
+		return parameters_.add_jsonb(payload_query(more, target_.schema).value().json);
 	}
 
+	/* These give addresses that include the first `wanted` points. */
 	std::string first_by_key(const model::Filter &more, uint64_t wanted)
 	{
-		return first_addresses("payload_first_by_key", more, wanted,
-							   read_.from ? parameters_.add_point_id(*read_.from) : "NULL::point_id");
+		const std::string start = read_.from ? parameters_.add_point_id(*read_.from) : "";
+		return first_by_key_sql(target_, query_with(more), std::to_string(wanted), start);
 	}
 
 	std::string first_by_value(const IndexedField &field, bool descending, uint64_t wanted)
 	{
-		return first_addresses("payload_first_by_value", {}, wanted,
-							   fmt::format("{}, {}", field_sql(field.path, field.type), descending));
+		return first_by_value_sql(target_, query_with({}), std::to_string(wanted), field, descending, "NULL");
 	}
 
 	/* The index lacks the points without a value. As a jsonb, a null and a missing key sort at opposite ends. */
@@ -165,8 +166,9 @@ private:
 	/* OFFSET 0 keeps the planner from serving an order by a scan of the whole primary key. */
 	std::string rows_at(const std::string &addresses)
 	{
-		return fmt::format(" FROM (SELECT *{} WHERE ctid = ANY ((SELECT {})::tid[]){} OFFSET 0) AS t", target_.from,
-						   addresses, read_.from ? " AND t.id >= " + parameters_.add_point_id(*read_.from) : "");
+		return fmt::format(
+			" FROM (SELECT *{} WHERE ctid = ANY ((SELECT {})::tid[]){} OFFSET 0) AS t", target_.from, addresses,
+			read_.from ? " AND t.id" + postgres::own_operator(">=") + parameters_.add_point_id(*read_.from) : "");
 	}
 
 	/* A window from the first row in the index's order up to the last that SQL may sort before the current one. */
@@ -181,8 +183,10 @@ private:
 			return "ORDER BY " +
 				   sort_sql(first.is_json ? json : fmt::format("nullif({}, 'null')", json), first.direction);
 		const std::string instant =
-			fmt::format("coalesce((payload_datetimes(t.payload, '{}'))[1], CASE WHEN {} AND {} = 'null' THEN {} END)",
-						order.field.path, first.is_json, json, INT64_MIN / 2);
+			fmt::format("coalesce(({})[1], CASE WHEN {} AND {} = 'null' THEN {} END)",
+						postgres::own_call("payload_datetimes(jsonb, text)",
+										   {"t.payload", postgres::quote_literal(order.field.path)}),
+						first.is_json, json, INT64_MIN / 2);
 		return fmt::format("ORDER BY {} RANGE BETWEEN UNBOUNDED PRECEDING AND {} FOLLOWING",
 						   sort_sql(instant, first.direction), order.slack);
 	}
@@ -216,7 +220,8 @@ private:
 		const uint64_t wanted =
 			suffices ? read_.limit : (2 * read_.limit + kSpareRows) << 3 * std::min<uint64_t>(attempt_, kMostAttempts);
 		const bool has_index = by_field != nullptr || (query_.kind == Read::kScan && !filter_.must.empty());
-		if (!has_index || !may_read_indexes() || (!suffices && wanted > target_.points / kLeastPointsPerRow))
+		if (!has_index || !may_read_indexes() || !can_find_first_by_key() ||
+			(!suffices && wanted > target_.points / kLeastPointsPerRow))
 			return select_sql(is_right) + from_matching_rows() + order + limit;
 		const std::string rows = rows_at(by_field ? first_by_order(by_field->field, query_.orders.front(), wanted)
 												  : first_by_key({}, wanted));
@@ -255,8 +260,11 @@ private:
 		if (has_weights)
 			return fmt::format("coalesce(sum(weight) FILTER (WHERE CASE WHEN {} THEN {} IS NOT NULL END), 0)::bigint",
 							   filter, value.empty() ? "1" : value);
-		return fmt::format("{}({}){}", aggregate.name, value.empty() ? "*" : value,
-						   arguments.size() > 1 ? " FILTER (WHERE " + filter + ")" : "");
+		const std::string type = arguments.empty() ? "" : type_of_tree(arguments[0]);
+		const std::string call = aggregate.name != "count" && postgres::is_own_type(type)
+									 ? postgres::own_call(fmt::format("{}({})", aggregate.name, type), {value})
+									 : fmt::format("{}({})", aggregate.name, value.empty() ? "*" : value);
+		return arguments.size() > 1 ? call + " FILTER (WHERE " + filter + ")" : call;
 	}
 
 	std::string from_grouped_rows(bool has_weights)
@@ -285,7 +293,7 @@ private:
 		const bool has_weights = attempt_ == 0 && indexes_.counted() != nullptr && indexes_decide();
 		is_last_ = !has_weights;
 		if (has_weights && counts_by_bare_field())
-			return fmt::format("SELECT CASE WHEN weight > 0 THEN {} END, NULL::float8, {}{}{}", kAnyId,
+			return fmt::format("SELECT CASE WHEN weight > 0 THEN {} END, NULL::float8, {}{}{}", any_id(),
 							   trees_.of(query_.keys.front()), query_.aggregates.empty() ? "" : ", weight",
 							   from_grouped_rows(true));
 		std::string fields, places;
@@ -296,7 +304,7 @@ private:
 		for (size_t i = 0; i < query_.aggregates.size(); i++)
 			fields += fmt::format(", {} AS a{}", aggregate_sql(query_.aggregates[i], has_weights), i);
 		std::string groups = fmt::format("SELECT CASE WHEN {} THEN {} END AS id, NULL::float8 AS distance{}{}{}",
-										 has_weights ? "count(weight) = count(*)" : "true", kAnyId, fields,
+										 has_weights ? "count(weight) = count(*)" : "true", any_id(), fields,
 										 from_grouped_rows(has_weights), places);
 		if (has_weights || query_.keys.empty())
 			return groups;
@@ -319,10 +327,12 @@ private:
 		if (found->second.key_version < kKeyVersion)
 			throw model::Error(model::ErrorKind::kUnavailable,
 							   "The text index on " + model::json_bytes(field) + " is still being built");
-		return fmt::format(
-			"SELECT {0}, NULL::float8, q::text, textquery_counts(q, '{1}')::text FROM to_textquery({2}, '{1}') AS q",
-			kAnyId, target_.table + "_" + found->second.suffix + kScoringIndex,
-			parameters_.add(std::string(*query_.values[1].bytes), "text"));
+		const std::string index = postgres::quote_literal(target_.table + "_" + found->second.suffix + kScoringIndex);
+		const std::string words = parameters_.add(std::string(*query_.values[1].bytes), "text");
+		return fmt::format("SELECT {}, NULL::float8, q::text, {}::text FROM {} AS q", any_id(),
+						   postgres::own_call("textquery_counts(textquery, regclass)", {"q", index}),
+						   postgres::own_call("to_textquery(text, regclass, double precision, double precision)",
+											  {words, index, "1.2", "0.75"}));
 	}
 
 	const OwnTarget &target_;

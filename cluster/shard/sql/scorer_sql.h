@@ -4,9 +4,12 @@
  */
 #pragma once
 
+#include <fmt/core.h>
+
 #include <string>
 
 #include "postgres/binary.h"
+#include "postgres/own_names.h"
 #include "shard/vector_scorer.h"
 
 namespace vecext::shard {
@@ -16,42 +19,43 @@ template <class Vectors> struct ScorerSql {
 	Vectors vectors;
 	postgres::Parameters *parameters;
 
-	static std::string open_call(const std::string &kind) { return Vectors::kConstructorPrefix + kind + "("; }
+	/* In `types`, {0} stands for the type of the vectors. */
+	static std::string call(const char *kind, std::string_view types, const std::vector<std::string> &arguments)
+	{
+		return postgres::own_call(fmt::format("{}{}({})", Vectors::kConstructorPrefix, kind,
+											  fmt::format(fmt::runtime(types), Vectors::kType)),
+								  arguments);
+	}
 
 	std::string operator()(const model::Vector &vector) const { return vectors.one(vector); }
 
 	std::string operator()(const BestScore &query) const
 	{
-		const std::string positive = vectors.list(query.positive);
-		return open_call("best_score") + positive + ", " + vectors.list(query.negative) + ")";
+		return call("best_score", "{0}[], {0}[]", {vectors.list(query.positive), vectors.list(query.negative)});
 	}
 
 	std::string operator()(const SumScores &query) const
 	{
-		const std::string positive = vectors.list(query.positive);
-		return open_call("sum_scores") + positive + ", " + vectors.list(query.negative) + ")";
+		return call("sum_scores", "{0}[], {0}[]", {vectors.list(query.positive), vectors.list(query.negative)});
 	}
 
 	std::string operator()(const Discovery &query) const
 	{
-		const std::string target = vectors.one(query.target), positive = vectors.list(query.positive);
-		return open_call("discover") + target + ", " + positive + ", " + vectors.list(query.negative) + ")";
+		return call("discover", "{0}, {0}[], {0}[]",
+					{vectors.one(query.target), vectors.list(query.positive), vectors.list(query.negative)});
 	}
 
 	std::string operator()(const Context &query) const
 	{
-		const std::string positive = vectors.list(query.positive);
-		return open_call("context") + positive + ", " + vectors.list(query.negative) + ")";
+		return call("context", "{0}[], {0}[]", {vectors.list(query.positive), vectors.list(query.negative)});
 	}
 
 	std::string operator()(const Feedback &query) const
 	{
-		std::string sql = open_call("feedback") + vectors.one(query.target);
-		sql += ", " + vectors.list(query.examples);
-		sql += ", " + parameters->add_numbers(query.scores);
-		for (const double coefficient : {query.a, query.b, query.c})
-			sql += ", " + parameters->add_number(coefficient);
-		return sql + ")";
+		return call("feedback", "{0}, {0}[], double precision[], double precision, double precision, double precision",
+					{vectors.one(query.target), vectors.list(query.examples), parameters->add_numbers(query.scores),
+					 parameters->add_number(query.a), parameters->add_number(query.b),
+					 parameters->add_number(query.c)});
 	}
 };
 

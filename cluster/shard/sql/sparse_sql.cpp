@@ -7,6 +7,7 @@
 #include <cmath>
 
 #include "model/error.h"
+#include "postgres/own_names.h"
 #include "shard/sql/filter_sql.h"
 #include "shard/sql/scorer_sql.h"
 #include "vecext/sparse_limits.h"
@@ -33,7 +34,7 @@ model::SparseVector disjoint_from(const SparseQueries &queries)
 
 /* Writes the vectors of a query, weighted by their IDF if the column has that modifier. */
 struct SparseOperands {
-	static constexpr char kConstructorPrefix[] = "vecquery_sparse_";
+	static constexpr char kConstructorPrefix[] = "vecquery_sparse_", kType[] = "sparsevec";
 
 	const VectorColumn &vector;
 	const std::string &table;
@@ -65,8 +66,12 @@ struct SparseOperands {
 		if (!vector.uses_idf())
 			return query;
 		if (corpus.empty())
-			return "(SELECT sparsevec_idf(" + query + ", '" + table + "_" + vector.column + "'))";
-		return "(SELECT sparsevec_corpus_idf(c.value, " + query + ") FROM (" + corpus_rows(values) + ") AS c (value))";
+			return "(SELECT " +
+				   postgres::own_call("sparsevec_idf(sparsevec, regclass)",
+									  {query, "'" + table + "_" + vector.column + "'"}) +
+				   ")";
+		return "(SELECT " + postgres::own_call("sparsevec_corpus_idf(sparsevec, sparsevec)", {"c.value", query}) +
+			   " FROM (" + corpus_rows(values) + ") AS c (value))";
 	}
 
 	/* Qdrant counts the empty vectors of a corpus. The aggregate skips them, so they get a stand-in.
@@ -75,7 +80,8 @@ struct SparseOperands {
 	{
 		const std::string column = "t." + vector.column,
 						  stand_in = parameters->add_sparse_vector(disjoint_from(queries));
-		return "SELECT CASE " + column + " WHEN '{}/4294967296'::sparsevec THEN " + stand_in + " ELSE " + column +
+		return "SELECT CASE WHEN " + column + postgres::own_operator("=") +
+			   "'{}/4294967296'::" + postgres::type_sql("sparsevec") + " THEN " + stand_in + " ELSE " + column +
 			   " END FROM " + table + " AS t WHERE " + corpus + " UNION ALL SELECT NULL";
 	}
 };
@@ -120,12 +126,14 @@ SearchSql sparse_search_sql(const ShardSchema &schema, const std::string &table,
 	if (const auto *nearest = std::get_if<model::Vector>(&search.scorer)) {
 		const auto &sparse = std::get<model::SparseVector>(*nearest);
 		const std::string query = parameters->add_sparse_vector(sparse, vector.sparse_dimensions);
-		const std::string distance = "(" + column + " <#> " + operands.weighted(query, {&sparse}) + ")";
+		const std::string distance =
+			"(" + column + postgres::own_operator("<#>") + operands.weighted(query, {&sparse}) + ")";
 		/* coalesce hides the operator from the index. */
-		return ranked_by(search.exact ? "coalesce(" + distance + ", 0)" : distance, column + " && " + query);
+		return ranked_by(search.exact ? "coalesce(" + distance + ", 0)" : distance,
+						 column + postgres::own_operator("&&") + query);
 	}
 	const std::string query = std::visit(ScorerSql<SparseOperands>{operands, parameters}, search.scorer);
-	return ranked_by("(" + column + " <#> (SELECT " + query + "))", column + " IS NOT NULL");
+	return ranked_by("(" + column + postgres::own_operator("<#>") + "(SELECT " + query + "))", column + " IS NOT NULL");
 }
 
 } /* namespace vecext::shard */

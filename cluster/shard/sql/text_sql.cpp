@@ -6,6 +6,7 @@
 #include "model/error.h"
 #include "model/stored_json.h"
 #include "postgres/nul_escape.h"
+#include "postgres/own_names.h"
 #include "postgres/sql_text.h"
 #include "shard/attached/table.h"
 #include "shard/sql/filter_sql.h"
@@ -17,22 +18,26 @@ namespace {
 /* A text, or with `nested` an array of texts. */
 std::string texts_of_field(const std::string &payload, const std::string &path, const model::PayloadFieldSchema &schema)
 {
-	const std::string arguments = payload + ", " + postgres::path_literal(path);
 	if (schema.nested)
-		return "payload_texts(" + arguments + ", " + postgres::path_literal(*schema.nested) + ")";
-	return "payload_text(" + arguments + ")";
+		return postgres::own_call("payload_texts(pg_catalog.jsonb, pg_catalog.text, pg_catalog.text)",
+								  {payload, postgres::path_literal(path), postgres::path_literal(*schema.nested)});
+	return postgres::own_call("payload_text(pg_catalog.jsonb, pg_catalog.text)",
+							  {payload, postgres::path_literal(path)});
 }
 
 std::string strings_of_field(const std::string &path, const model::PayloadFieldSchema &schema)
 {
-	return "payload_strings(t.payload, " + postgres::path_literal(path) +
-		   (schema.nested ? ", " + postgres::path_literal(*schema.nested) : "") + ")";
+	if (schema.nested)
+		return postgres::own_call("payload_strings(jsonb, text, text)",
+								  {"t.payload", postgres::path_literal(path), postgres::path_literal(*schema.nested)});
+	return postgres::own_call("payload_strings(jsonb, text)", {"t.payload", postgres::path_literal(path)});
 }
 
 struct TextSource {
 	std::string rows, texts, index;
 	std::string tokens; /* the parameters as a literal; empty if only the index knows them */
 	bool is_built;
+	bool is_array;
 	std::string strings = {}; /* those that `texts` joins; empty if it joins none */
 };
 
@@ -55,6 +60,7 @@ TextSource own_source(const ShardSchema &schema, const std::string &table, const
 			table + "_" + index.suffix + kScoringIndex,
 			postgres::json_literal(token_parameters(index.schema)),
 			index.key_version >= kKeyVersion,
+			index.schema.nested.has_value(),
 			strings_of_field(search.field, index.schema)};
 }
 
@@ -63,25 +69,28 @@ TextSource attached_source(const ShardSchema &schema, const TextSearch &search)
 	const auto found = schema.shape.attached->text_indexes.find(search.field);
 	if (found == schema.shape.attached->text_indexes.end())
 		throw index_has_changed(search);
-	return {schema.shape.subquery(), found->second.texts, found->second.relation, "", true};
+	return {schema.shape.subquery(), found->second.texts, found->second.relation, "", true, found->second.is_array};
 }
 
-std::string indexed_query(const model::TextQuery &query, const std::string &words_and_index,
-						  const std::string &coefficients)
+std::string indexed_query(const model::TextQuery &query, const std::string &words, const std::string &index,
+						  const std::string &k, const std::string &b)
 {
 	if (!query.websearch)
-		return "to_textquery(" + words_and_index + ", " + coefficients + ")";
-	return "websearch_to_textquery(" + words_and_index + (query.websearch->all_words ? ", true" : ", false") +
-		   (query.websearch->typos ? ", true, " : ", false, ") + coefficients + ")";
+		return postgres::own_call("to_textquery(text, regclass, double precision, double precision)",
+								  {words, index, k, b});
+	return postgres::own_call(
+		"websearch_to_textquery(text, regclass, boolean, boolean, double precision, double precision)",
+		{words, index, query.websearch->all_words ? "true" : "false", query.websearch->typos ? "true" : "false", k, b});
 }
 
 /* A phrase must not reach from one string into the next. */
 std::string match_condition(const TextSource &source, const model::TextQuery &typed, const std::string &query)
 {
 	if (!typed.websearch || source.strings.empty())
-		return source.texts + " @@ " + query;
-	return source.texts + " @@ textquery_for_joined(" + query + ") AND textquery_matches_strings(" + source.strings +
-		   ", " + query + ")";
+		return source.texts + postgres::own_operator("@@") + query;
+	return source.texts + postgres::own_operator("@@") +
+		   postgres::own_call("textquery_for_joined(textquery)", {query}) + " AND " +
+		   postgres::own_call("textquery_matches_strings(text[], textquery)", {source.strings, query});
 }
 
 } /* namespace */
@@ -97,8 +106,8 @@ std::string scoring_index_definition(const std::string &path, const model::Paylo
 {
 	model::PayloadFieldSchema tokens = schema;
 	tokens.text.phrase_matching = false; /* the GIN index answers phrases */
-	return "USING inverted (" + texts_of_field("payload", path, schema) +
-		   (schema.nested ? " text_array_bm25_ops" : " text_bm25_ops") +
+	return "USING inverted (" + texts_of_field("payload", path, schema) + " " + postgres::own_schema() +
+		   (schema.nested ? ".text_array_bm25_ops" : ".text_bm25_ops") +
 		   " (parameters = " + postgres::json_literal(token_parameters(tokens)) + "))";
 }
 
@@ -108,20 +117,27 @@ SearchSql text_search_sql(const ShardSchema &schema, const std::string &table, c
 	const TextSource source =
 		schema.shape.attached ? attached_source(schema, search) : own_source(schema, table, search);
 	const std::string words = parameters->add_text(search.query.text), k = parameters->add_number(search.query.k);
-	const std::string coefficients = k + ", " + parameters->add_number(search.query.b);
-	std::string query = indexed_query(search.query, words + ", " + postgres::quote_literal(source.index), coefficients);
+	const std::string b = parameters->add_number(search.query.b);
+	std::string query = indexed_query(search.query, words, postgres::quote_literal(source.index), k, b);
 	const std::string condition =
 		search.query.websearch || source.tokens.empty()
 			? query
-			: "(SELECT plain_textquery(" + words + ", " + source.tokens + ", " + coefficients + "))";
+			: "(SELECT " +
+				  postgres::own_call("plain_textquery(text, jsonb, double precision, double precision)",
+									 {words, source.tokens, k, b}) +
+				  ")";
 	/* While a peer still builds the index, the table gives the statistics. The last row does not
 	 * count; it shows the query to the aggregate when the corpus is empty. */
 	if (search.idf_corpus || !source.is_built)
-		query = "(SELECT textquery_corpus(c.texts, " + condition + ") FROM (SELECT " + source.texts + " FROM " +
-				source.rows + " AS t WHERE " +
+		query = "(SELECT " +
+				postgres::own_call(source.is_array ? "textquery_corpus(text[], textquery)"
+												   : "textquery_corpus(text, textquery)",
+								   {"c.texts", condition}) +
+				" FROM (SELECT " + source.texts + " FROM " + source.rows + " AS t WHERE " +
 				(search.idf_corpus ? filter_sql(*search.idf_corpus, schema, parameters) : "true") +
 				" UNION ALL SELECT NULL) AS c (texts))";
-	return ranked_by("(" + source.texts + " <#> " + query + ")", match_condition(source, search.query, condition));
+	return ranked_by("(" + source.texts + postgres::own_operator("<#>") + query + ")",
+					 match_condition(source, search.query, condition));
 }
 
 } /* namespace vecext::shard */

@@ -5,7 +5,10 @@
 
 #include <fmt/format.h>
 
+#include <array>
+
 #include "model/error.h"
+#include "postgres/own_names.h"
 #include "postgres/sql_text.h"
 
 namespace vecext::shard {
@@ -68,6 +71,83 @@ bool is_json_string(const RowTree &tree)
 	return tree.value && tree.value->type == "jsonb" && tree.value->bytes && tree.value->bytes->ends_with('"');
 }
 
+/* Integers are compared with ids as bigints. */
+std::string operand_type(std::string type, std::string_view other)
+{
+	return other == "point_id" && (type.empty() || type.starts_with("int")) ? "bigint" : std::move(type);
+}
+
+/* The left operand, the operator and the right operand of kOperator, kAny or kAll. Operands that fit none of the
+ * extension's operators exactly get PostgreSQL's, which may not exist. */
+std::array<std::string, 3> resolved_operation(const RowTree &tree, const std::vector<std::string> &parts)
+{
+	const std::string builtin = fmt::format(" {} ", tree.name);
+	if (parts.size() < 2)
+		return {"", builtin, parts.back()};
+	const bool has_list = tree.kind != Node::kOperator;
+	const std::string given_left = type_of_tree(tree.arguments[0]);
+	std::string given_right = type_of_tree(tree.arguments[1]);
+	if (has_list && given_right.ends_with("[]"))
+		given_right.resize(given_right.size() - 2);
+	const std::string left = operand_type(given_left, given_right), right = operand_type(given_right, given_left);
+	if ((tree.name != "~@" && !postgres::is_own_type(left) && !postgres::is_own_type(right)) ||
+		!postgres::has_own(fmt::format("{}({}, {})", tree.name, left, right)))
+		return {parts[0], builtin, parts[1]};
+	/* The casts hold even for a tree whose parts have other types than they seem to. */
+	const auto exact = [](const std::string &sql, const RowTree &operand, const std::string &type) {
+		const bool is_certain = operand.kind == Node::kColumn || operand.kind == Node::kValue;
+		return is_certain && type_of_tree(operand) == type ? sql
+														   : fmt::format("({})::{}", sql, postgres::type_sql(type));
+	};
+	return {exact(parts[0], tree.arguments[0], left), postgres::own_operator(tree.name),
+			exact(parts[1], tree.arguments[1], has_list ? right + "[]" : right)};
+}
+
+std::string list_test_sql(const RowTree &tree, const std::vector<std::string> &parts, TreeSql::Lists lists)
+{
+	const auto [left, name, list] = resolved_operation(tree, parts);
+	if (lists == TreeSql::Lists::kAsArrays || !is_long_list(tree))
+		return fmt::format("({}{}{} ({}))", left, name, tree.kind == Node::kAny ? "ANY" : "ALL", list);
+	const std::string equals = name.starts_with(" OPERATOR") ? postgres::own_operator("=") : " = ";
+	return fmt::format("({}{}{}ANY (SELECT unnest({})))", tree.kind == Node::kAny ? "" : "NOT ", left, equals, list);
+}
+
+std::string function_sql(std::string_view name, std::vector<std::string> parts)
+{
+	if (name == "payload_test" && parts.size() == 3)
+		parts.emplace_back("'true'");
+	if ((name == "payload_test" && parts.size() == 4) || (name == "payload_match" && parts.size() == 2))
+		parts.emplace_back("NULL");
+	constexpr std::string_view kSignatures[] = {"payload_test(jsonb, text, text, jsonb, jsonb)",
+												"payload_match(jsonb, jsonb, jsonb)", "payload_text(jsonb)",
+												"payload_text(jsonb, text)", "payload_texts(jsonb, text, text)"};
+	for (const std::string_view signature : kSignatures)
+		if (signature.substr(0, signature.find('(')) == name &&
+			static_cast<size_t>(std::ranges::count(signature, ',')) + 1 == parts.size())
+			return postgres::own_call(signature, parts);
+	/* Without its schema, extract has a syntax of its own. */
+	return fmt::format("{}{}({})", name == "coalesce" || name == "nullif" ? "" : "pg_catalog.", name,
+					   fmt::join(parts, ", "));
+}
+
+std::string type_of_function(const RowTree &call)
+{
+	constexpr std::string_view kOfText[] = {"payload_text", "lower", "upper", "jsonb_typeof"};
+	if (call.name == "coalesce" || call.name == "nullif")
+		return call.arguments.empty() ? "" : type_of_tree(call.arguments.front());
+	if (call.name == "payload_texts")
+		return "text[]";
+	return rows::is_among(call.name, kOfText) ? "text" : "";
+}
+
+std::string type_of_operation(const RowTree &tree)
+{
+	if (tree.name.starts_with("->") || tree.name.starts_with("#>"))
+		return tree.name.ends_with(">>") ? "text" : "jsonb";
+	const std::string left = rows::is_among(tree.name, rows::kArithmetic) ? type_of_tree(tree.arguments.front()) : "";
+	return postgres::is_own_type(left) ? left : "";
+}
+
 std::string case_sql(const std::vector<std::string> &parts)
 {
 	std::string sql = "CASE";
@@ -89,6 +169,27 @@ bool may_fail(const RowTree &tree)
 	return tree.contains(is_cast_or_division);
 }
 
+std::string type_of_tree(const RowTree &tree)
+{
+	switch (tree.kind) {
+	case Node::kColumn:
+		return std::string(tree.type.substr(0, tree.type.find('(')));
+	case Node::kValue:
+		return fmt::format("{}{}", tree.value->type, tree.value->is_array ? "[]" : "");
+	case Node::kCast:
+		return std::string(tree.name);
+	case Node::kCase:
+	case Node::kCollate:
+		return type_of_tree(tree.arguments.back());
+	case Node::kFunction:
+		return type_of_function(tree);
+	case Node::kOperator:
+		return type_of_operation(tree);
+	default:
+		return "";
+	}
+}
+
 TreeSql::TreeSql(const ReadTarget &target, const RowRead &read, postgres::Parameters *parameters)
 	: target_(target), read_(read), columns_(table_columns(target.schema, !read.key.empty())), parameters_(parameters)
 {
@@ -103,7 +204,7 @@ std::string TreeSql::column(std::string_view name, std::string_view type)
 std::string TreeSql::value(const RowValue &given)
 {
 	if (!given.bytes)
-		return fmt::format("NULL::{}{}", given.type, given.is_array ? "[]" : "");
+		return fmt::format("NULL::{}{}", postgres::type_sql(given.type), given.is_array ? "[]" : "");
 	if (!given.is_array)
 		return parameters_->add(std::string(*given.bytes), given.type);
 	std::vector<rows::Field> elements = given.elements();
@@ -140,7 +241,7 @@ std::string TreeSql::operation(const RowTree &tree, const std::vector<std::strin
 {
 	if (target_.extension.by_code_point || !rows::is_among(tree.name, rows::kOrderings) ||
 		std::ranges::none_of(tree.arguments, is_json_string))
-		return fmt::format("({} {} {})", parts.size() > 1 ? parts[0] : "", tree.name, parts.back());
+		return fmt::format("({})", fmt::join(resolved_operation(tree, parts), ""));
 	return fmt::format("(SELECT CASE WHEN jsonb_typeof(a) = jsonb_typeof(b) THEN a ->> 0 COLLATE \"C\" {1} (b ->> 0)"
 					   " ELSE a {1} b END FROM (SELECT {0}, {2}) AS t (a, b))",
 					   parts[0], tree.name, parts[1]);
@@ -169,12 +270,9 @@ std::string TreeSql::of(const RowTree &tree, Lists lists)
 		return operation(tree, parts);
 	case Node::kAny:
 	case Node::kAll:
-		return fmt::format(fmt::runtime(lists == Lists::kAsArrays || !is_long_list(tree) ? "({0} {1} {2} ({3}))"
-										: tree.kind == Node::kAny ? "({0} IN (SELECT unnest({3})))"
-																  : "({0} NOT IN (SELECT unnest({3})))"),
-						   parts[0], tree.name, tree.kind == Node::kAny ? "ANY" : "ALL", parts[1]);
-	case Node::kFunction: /* extract has a syntax of its own */
-		return fmt::format("{}{}({})", tree.name == "extract" ? "pg_catalog." : "", tree.name, fmt::join(parts, ", "));
+		return list_test_sql(tree, parts, lists);
+	case Node::kFunction:
+		return function_sql(tree.name, parts);
 	case Node::kIsDistinct:
 		return fmt::format("({} IS DISTINCT FROM {})", parts[0], parts[1]);
 	case Node::kCase:

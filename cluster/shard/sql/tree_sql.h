@@ -18,6 +18,9 @@ bool may_use_index(const model::RowTree &condition);
 /* An earlier condition may be meant to guard it. */
 bool may_fail(const model::RowTree &tree);
 
+/* The type of its result, without a modifier. "" for the result of a test, a calculation or a distance. */
+std::string type_of_tree(const model::RowTree &tree);
+
 /* Both methods throw wrong_input for a column or a value that does not fit. */
 class TreeSql {
 public:

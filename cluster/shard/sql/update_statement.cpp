@@ -10,6 +10,7 @@
 #include <map>
 #include <set>
 
+#include "postgres/own_names.h"
 #include "shard/sql/filter_sql.h"
 #include "shard/sql/point_rows.h"
 #include "shard/sql/vector_rows.h"
@@ -44,6 +45,11 @@ template <class T> std::string ids_sql(const std::vector<const T *> &points, Par
 std::string unnest_sql(const std::string &arrays, const std::string &names)
 {
 	return "unnest(" + arrays + ") WITH ORDINALITY AS u (" + names + ", row)";
+}
+
+std::string has_same_id()
+{
+	return "t.id" + postgres::own_operator("=") + "u.id";
 }
 
 std::string version_sql(const UpdateTarget &target, Parameters *parameters)
@@ -85,8 +91,8 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 	if (upsert.update_filter && !only_inserts)
 		condition = filter_sql(*upsert.update_filter, target.schema, parameters);
 	if (upsert.mode == model::UpdateMode::kUpdateOnly || target.is_repeated)
-		return "UPDATE " + target.table + " AS t SET " + replaced + " FROM " + rows + " WHERE t.id = u.id AND " +
-			   unless_applied(target, condition, parameters) + " RETURNING 0 AS added";
+		return "UPDATE " + target.table + " AS t SET " + replaced + " FROM " + rows + " WHERE " + has_same_id() +
+			   " AND " + unless_applied(target, condition, parameters) + " RETURNING 0 AS added";
 	return insert + " ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " + condition +
 		   " RETURNING (t.xmax = 0)::int AS added";
 }
@@ -126,7 +132,7 @@ struct UpdateWriter {
 		out.effect = guard.vectors.empty() ? kPayloads : guard.sets_payload ? kRows : kVectors;
 		if (out.effect == kRows)
 			out.vectors = target.schema.columns();
-		update(set + " FROM " + unnest_sql(arrays, names), "t.id = u.id");
+		update(set + " FROM " + unnest_sql(arrays, names), has_same_id());
 	}
 
 	void operator()(const model::DeletePoints &request)
@@ -142,10 +148,10 @@ struct UpdateWriter {
 	void operator()(const model::SetPayload &request)
 	{
 		growth = request.payload.size();
-		std::string value = "payload_set(t.payload, " + out.parameters.add_jsonb(request.payload);
-		if (request.key)
-			value += ", " + out.parameters.add_text(*request.key);
-		assign_payload(request.selection, value + ")");
+		assign_payload(request.selection,
+					   postgres::own_call("payload_set(jsonb, jsonb, text)",
+										  {"t.payload", out.parameters.add_jsonb(request.payload),
+										   request.key ? out.parameters.add_text(*request.key) : "NULL"}));
 	}
 
 	void operator()(const model::OverwritePayload &request)
@@ -156,7 +162,8 @@ struct UpdateWriter {
 
 	void operator()(const model::DeletePayload &request)
 	{
-		assign_payload(request.selection, "payload_delete(t.payload, " + out.parameters.add_texts(request.keys) + ")");
+		assign_payload(request.selection, postgres::own_call("payload_delete(jsonb, text[])",
+															 {"t.payload", out.parameters.add_texts(request.keys)}));
 	}
 
 	void operator()(const model::ClearPayload &request) { assign_payload(request.selection, "'{}'"); }
@@ -185,7 +192,7 @@ struct UpdateWriter {
 			set += ", " + vector.column + " = coalesce(" + rows.value + ", t." + vector.column + ")";
 			out.vectors.push_back(vector.column);
 		}
-		std::string condition = "t.id = u.id";
+		std::string condition = has_same_id();
 		if (request.update_filter)
 			condition += " AND " + filter_sql(*request.update_filter, target.schema, &out.parameters);
 		out.effect = kVectors;
@@ -229,7 +236,7 @@ struct UpdateWriter {
 
 	static std::string among(std::span<const PointId> ids, Parameters *parameters)
 	{
-		return "t.id = ANY (" + parameters->add_point_ids(ids) + ")";
+		return "t.id" + postgres::own_operator("=") + "ANY (" + parameters->add_point_ids(ids) + ")";
 	}
 
 	std::string matching(const model::Filter &filter)
@@ -248,7 +255,9 @@ struct UpdateWriter {
 	std::string not_done(const Condition &condition, Parameters *parameters) const
 	{
 		const std::string all = condition(parameters);
-		return target.from ? "(" + all + ") AND t.id >= " + parameters->add_point_id(*target.from) : all;
+		return target.from
+				   ? "(" + all + ") AND t.id" + postgres::own_operator(">=") + parameters->add_point_id(*target.from)
+				   : all;
 	}
 
 	/* Most filters select few points. OFFSET 0 keeps their plan from walking the primary key. */
@@ -279,7 +288,7 @@ struct UpdateWriter {
 		Parameters parameters(target.pool.types());
 		const std::string sql = "SELECT u.place FROM unnest(" + parameters.add_point_ids(ids) +
 								") WITH ORDINALITY AS u (id, place) WHERE NOT EXISTS (SELECT FROM " + target.table +
-								" AS t WHERE t.id = u.id) ORDER BY u.place LIMIT 1";
+								" AS t WHERE " + has_same_id() + ") ORDER BY u.place LIMIT 1";
 		const postgres::Result result = target.pool.updates().execute(kNoDeadline, sql, parameters);
 		if (result.rows() == 0)
 			return ids;
@@ -293,8 +302,8 @@ std::optional<PointId> first_outdated(const UpdateTarget &target, const std::vec
 									  const model::RowGuard &guard)
 {
 	Parameters parameters(target.pool.types());
-	const std::string sql = "SELECT (SELECT t.version FROM " + target.table + " AS t WHERE t.id = u.id) FROM " +
-							unnest_sql(parameters.add_point_ids(ids), "id") + " ORDER BY u.row";
+	const std::string sql = "SELECT (SELECT t.version FROM " + target.table + " AS t WHERE " + has_same_id() +
+							") FROM " + unnest_sql(parameters.add_point_ids(ids), "id") + " ORDER BY u.row";
 	const postgres::Result versions = target.pool.updates().execute(kNoDeadline, sql, parameters);
 	for (int row = 0; row < versions.rows(); row++)
 		if (versions.is_null(row, 0) != guard.are_new ||

@@ -10,6 +10,7 @@
 #include <span>
 
 #include "model/error.h"
+#include "postgres/own_names.h"
 #include "shard/sql/scorer_sql.h"
 #include "shard/sql/sparse_sql.h"
 #include "shard/sql/wide_sql.h"
@@ -179,7 +180,7 @@ std::optional<std::string> on_disk_options(const std::optional<model::Quantizati
 }
 
 struct DenseOperands {
-	static constexpr char kConstructorPrefix[] = "vecquery_";
+	static constexpr char kConstructorPrefix[] = "vecquery_", kType[] = "vector";
 
 	postgres::Parameters *parameters;
 
@@ -199,7 +200,7 @@ struct DenseOperands {
 };
 
 struct MultiOperands {
-	static constexpr char kConstructorPrefix[] = "vecquery_multi_";
+	static constexpr char kConstructorPrefix[] = "vecquery_multi_", kType[] = "multivec";
 
 	postgres::Parameters *parameters;
 
@@ -293,14 +294,14 @@ std::string column_type(const VectorColumn &vector)
 
 std::string to_column(const VectorParams &params, const std::string &vector)
 {
-	return is_halfvec(params) ? vector + "::halfvec" : vector;
+	return is_halfvec(params) ? vector + "::" + postgres::type_sql("halfvec") : vector;
 }
 
 std::string from_column(const VectorParams &params, const std::string &column)
 {
 	if (params.multivector && is_half(params))
-		return column + "::multivec" + dimensions(params);
-	return is_halfvec(params) ? column + "::vector" : column;
+		return column + "::" + postgres::type_sql("multivec") + dimensions(params);
+	return is_halfvec(params) ? column + "::" + postgres::type_sql("vector") : column;
 }
 
 std::string distance_sql(const VectorParams &params, const std::string &column, const VectorScorer &scorer,
@@ -316,7 +317,7 @@ std::string distance_sql(const VectorParams &params, const std::string &column, 
 		query = to_column(params, query);
 	else if (evaluated == Evaluated::kOnce)
 		query = "(SELECT " + query + ")";
-	return "(" + column + " " + operator_of(params) + " " + query + ")";
+	return "(" + column + postgres::own_operator(operator_of(params)) + query + ")";
 }
 
 bool higher_is_better(Distance distance)

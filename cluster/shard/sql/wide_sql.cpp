@@ -8,6 +8,7 @@
 #include <cmath>
 #include <span>
 
+#include "postgres/own_names.h"
 #include "shard/sql/vector_sql.h"
 
 namespace vecext::shard {
@@ -19,22 +20,25 @@ using model::Vector;
 using model::VectorParams;
 
 /* The raw one, over the pieces a and b of two vectors. */
-const char *similarity_of_pieces(const VectorParams &params)
+std::string similarity_of_pieces(const VectorParams &params)
 {
+	const auto product = [](const char *a, const char *b) {
+		return "sum(" + postgres::own_call("inner_product(vector, vector)", {a, b}) + ")";
+	};
 	switch (params.distance) {
 	case Distance::kEuclid:
-		return "-sum(vector_l2_squared_distance(a, b))";
+		return "-sum(" + postgres::own_call("vector_l2_squared_distance(vector, vector)", {"a", "b"}) + ")";
 	case Distance::kManhattan:
-		return "-sum(a <+> b)";
+		return "-sum(a" + postgres::own_operator("<+>") + "b)";
 	case Distance::kDot:
 		break;
 	case Distance::kCosine:
 		if (has_own_cosine(params)) /* that of a zero vector is 0 */
-			return "coalesce(sum(inner_product(a, b)) / "
-				   "nullif(sqrt(sum(inner_product(a, a)) * sum(inner_product(b, b))), 0), 0)";
+			return "coalesce(" + product("a", "b") + " / nullif(sqrt(" + product("a", "a") + " * " + product("b", "b") +
+				   "), 0), 0)";
 		break;
 	}
-	return "-sum(a <#> b)";
+	return "-sum(a" + postgres::own_operator("<#>") + "b)";
 }
 
 std::string sigmoid(const std::string &x)

@@ -64,12 +64,12 @@ class SteeredPeer:
     def merge_and_build_copy(self) -> None:
         """Only an index with a copy counts its searches, also those of pages."""
         [(index, _)] = self.rows(NEWEST_INDEX)
-        self.rows(f"SELECT hnsw_merge({index}), hnsw_prewarm({index})")
+        self.rows(f"SELECT hnsw_merge({index}::regclass), hnsw_prewarm({index}::regclass)")
 
     def searches_of_graph(self) -> int:
         """The counters do not tell a lean copy from a full one, but EXPLAIN does."""
         [(index, search)] = self.rows(NEWEST_INDEX)
         counter = "page_searches" if self.graph == PAGES else "copy_searches"
-        [(searches,)] = self.rows(f"SELECT {counter} FROM hnsw_copy_stats({index})")
+        [(searches,)] = self.rows(f"SELECT {counter} FROM hnsw_copy_stats({index}::regclass)")
         plan = [line.strip() for (line,) in self.rows(f"EXPLAIN ANALYZE {search}")]
         return int(searches) if f"Graph: {self.graph}" in plan else 0

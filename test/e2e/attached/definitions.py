@@ -242,10 +242,11 @@ def test_text_queries_use_the_tables_indexes(node, sql):
         CREATE INDEX by_tags ON posts USING inverted (tags);
         CREATE INDEX "it's both" ON posts USING inverted ((ARRAY[title, body]) text_array_bm25_ops (weights = '[3, 1]'));
         CREATE INDEX cast_title ON posts USING inverted ((ARRAY[title::text, body]));
+        CREATE INDEX twice ON posts USING inverted ((ARRAY[title, title]));
         CREATE INDEX ON posts USING inverted (lower(title)); CREATE INDEX ON posts USING inverted (title) WHERE id > 1;
         ANALYZE posts""")
     api = attach(node, sql, "posts")
-    same(api.info()["attached_texts"], ["body", "cast_title", "it's both", "tags"])
+    same(api.info()["attached_texts"], ["body", "cast_title", "it's both", "tags", "twice"])
 
     def search(using, typed, **options):
         return {"using": using, "query": {"text": {"query": typed} | options}}
@@ -256,6 +257,7 @@ def test_text_queries_use_the_tables_indexes(node, sql):
         (search("body", "availbility", websearch={"typos": True}), "by_body", [2]),
         (search("tags", "sw*", websearch=True), "by_tags", [2]),
         (search("it's both", "red"), "s both", [1, 2]),
+        (search("twice", "red"), "twice", [1]),
         (search("cast_title", '"red wine"', websearch=True), "cast_title", [1]),
         (search("it's both", "red") | {"filter": equal("title", "Wine")}, "s both", [2]),
     ):

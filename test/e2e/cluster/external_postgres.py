@@ -222,7 +222,7 @@ def first_start_beside_an_overload(cluster, server):
         "open",
     )
     node = cluster.peer({"postgres.url": f"host={server.socket} port=5432 user=postgres dbname=open"})
-    assert node.launch().wait_exit() != 0 and "untrusted overload" in node.log(), node.log()
+    node.start().stop()
     same(server.sql("SELECT is_called FROM calls", "open"), "f")
 
 

@@ -101,29 +101,9 @@ def test_the_port_and_the_password_go_with_the_setting(node):
     same(list(node.storage.glob("postgres/tcp_*")), [])
 
 
-def test_an_application_in_the_extensions_schema_hides_no_builtin_and_is_named(node):
-    warning = "role shop can create objects in schema public"
+def test_an_applications_views_keep_their_overloads_when_a_vector_is_deleted(node):
     node.psql("CREATE ROLE shop LOGIN")
-    assert warning not in node.restart().log()
-    node.psql("""GRANT CREATE ON SCHEMA public TO shop; SET ROLE shop;
-        CREATE FUNCTION to_regclass(text) RETURNS regclass LANGUAGE plpgsql AS 'BEGIN RAISE ''called''; END';""")
-    assert warning in node.restart().log()
-    node.put("/collections/beside", {"vectors": {"size": 2, "distance": "Dot"}})
-
-
-def test_its_overloads_do_not_run_as_vecextd(node):
-    node.psql("""SET ROLE shop; CREATE SEQUENCE calls;
-        CREATE FUNCTION count(point_id) RETURNS bigint RETURN nextval('calls');
-        CREATE FUNCTION unnest(text[]) RETURNS text RETURN nextval('calls')::text;
-        CREATE FUNCTION format(text, text) RETURNS text RETURN nextval('calls')::text;""")
-    answer = node.request("PUT", "/collections/overloaded", {"vectors": {"size": 2, "distance": "Dot"}})
-    assert "untrusted overload" in str(answer.body), answer
-    same(node.psql("SELECT is_called FROM calls"), "f")
-    node.psql("DROP OWNED BY shop")
     node.put("/collections/overloaded", {"vectors": {"size": 2, "distance": "Dot"}})
-
-
-def test_its_views_keep_their_overloads_when_a_vector_is_deleted(node):
     node.put("/collections/overloaded/vectors/w", {"dense": {"size": 2, "distance": "Dot"}})
     node.psql("""CREATE FUNCTION round(float8, int) RETURNS numeric RETURN round($1::numeric, $2);
         ALTER FUNCTION round(float8, int) OWNER TO shop;

@@ -135,7 +135,7 @@ def test_every_kind_of_index_is_described(node):
         assert found[key]["stats"] is None
         if index["index"]:
             facts = "SELECT pg_get_indexdef(i), pg_relation_size(i) > 0 FROM CAST('{index}' AS regclass) AS i"
-            tap.same(node.psql(facts.format(**index)), f"{index['definition']}|t")
+            tap.same(node.psql("SET search_path = pg_catalog; " + facts.format(**index)), f"{index['definition']}|t")
         if index["method"] in ("hnsw", "inverted"):
             tap.same(index["stats"]["rows"] + index["stats"]["pending_rows"], 0 if "unused" in key else 400, key)
         else:

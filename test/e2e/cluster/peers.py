@@ -172,6 +172,8 @@ class Peer:
         wait_until(lambda: not self.is_running or self.request("GET", path).status == 200, f"{path} of {self}")
         assert self.is_running, f"{self} ended with status {self.process.returncode}"
         self._must_run = True
+        if os.environ.get("LOOK_ALIKES") and not self.settings.get("postgres.url"):
+            plant_look_alikes(self.conninfo)
         self.id = self.get("/cluster").get("peer_id")
         return self
 
@@ -324,6 +326,10 @@ class Peer:
     def _psql(self, statement):
         command = [Path(os.environ["STAGE_BIN"], "psql"), "-XAtq", "-c", statement, self.conninfo]
         return subprocess.run(command, check=False, capture_output=True, text=True, timeout=PATIENCE)
+
+
+def plant_look_alikes(conninfo: str) -> None:
+    subprocess.run([REPO / "test/harness/look_alikes.sh", conninfo], check=True, timeout=PATIENCE)
 
 
 def send_signal(pids, number):

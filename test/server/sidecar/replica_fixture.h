@@ -34,16 +34,21 @@ struct ReplicaNode {
 			return usage;
 		};
 		toc = std::make_shared<collection::TableOfContent>(pool, node);
+		test_pool = std::make_shared<postgres::Pool>(settings);
+		test_pool->check_sessions([](postgres::Connection &connection) {
+			connection.configure({{"search_path", "qdrant_storage, public"}});
+		});
 	}
 
 	postgres::Result sql(const std::string &text) const
 	{
-		return pool->run(model::kNoDeadline, [&](auto &connection) { return connection.command(text); });
+		return test_pool->run(model::kNoDeadline, [&](auto &connection) { return connection.command(text); });
 	}
 
 	std::string value(const std::string &select) const { return sql(select).text(0, 0); }
 
 	std::shared_ptr<postgres::Pool> pool;
+	std::shared_ptr<postgres::Pool> test_pool; /* for sql(), which needs no schemas */
 	std::shared_ptr<collection::TableOfContent> toc;
 };
 

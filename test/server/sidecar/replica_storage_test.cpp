@@ -212,7 +212,7 @@ TEST_F(Replicas, ALockedTableIsBusyButCanPromise)
 {
 	const replica::Change change = leader_.lead(numbered_points(1, 1));
 	postgres::Connection user("application_name=vecextd", model::kNoDeadline);
-	user.command("BEGIN; LOCK " + follower_.table);
+	user.command("BEGIN; LOCK qdrant_storage." + follower_.table);
 	EXPECT_EQ(error_kind_of([&] { follower_.append({change}); }), model::ErrorKind::kTimeout);
 	follower_.storage->promise(5);
 	follower_.storage->promise(3);

@@ -38,10 +38,10 @@ TEST_F(Recovery, ALostTransactionRunsAgainThoughAnotherGotItsNumber)
 			for (int i = 0; i < 5; i++)
 				command("SELECT pg_current_xact_id()");
 		}
-		connection.command("CREATE TABLE after_crash ()");
+		connection.command("CREATE TABLE public.after_crash ()");
 	});
 	EXPECT_EQ(calls, 2);
-	EXPECT_EQ(error_of([] { command("DROP TABLE after_crash"); }), "");
+	EXPECT_EQ(error_of([] { command("DROP TABLE public.after_crash"); }), "");
 }
 
 /* Format 1 stored the noncharacters that now stand for U+0000 as they were given. */

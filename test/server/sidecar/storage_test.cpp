@@ -749,21 +749,21 @@ TEST_F(Storage, ATransactionIsCarriedOutOnce)
 	/* The connection ends after the commit, before its answer. */
 	postgres::run_once(*pool, [&](postgres::Connection &connection) {
 		calls++;
-		connection.command("CREATE TABLE once (n int)");
+		connection.command("CREATE TABLE public.once (n int)");
 		connection.command("COMMIT");
 		connection.command("SELECT pg_terminate_backend(pg_backend_pid())");
 	});
 	EXPECT_EQ(calls, 1);
 	/* The connection ends before the commit. */
 	postgres::run_once(*pool, [&](postgres::Connection &connection) {
-		connection.command("DROP TABLE once");
+		connection.command("DROP TABLE public.once");
 		if (calls++ == 1)
 			connection.command("SELECT pg_terminate_backend(pg_backend_pid())");
 	});
 	EXPECT_EQ(calls, 3);
 	EXPECT_EQ(error_of([&] {
-				  postgres::run_once(*pool,
-									 [](postgres::Connection &connection) { connection.command("DROP TABLE once"); });
+				  postgres::run_once(
+					  *pool, [](postgres::Connection &connection) { connection.command("DROP TABLE public.once"); });
 			  }),
 			  "Service internal error: table \"once\" does not exist");
 	postgres::Parameters none(pool->types());
@@ -778,7 +778,7 @@ TEST_F(Storage, AConnectionInATransactionIsNotUsedAgain)
 	postgres::run_once(*pool, [&](postgres::Connection &connection) {
 		if (calls++ == 0)
 			connection.command("SET TRANSACTION READ ONLY");
-		connection.command("CREATE TABLE once (n int); DROP TABLE once");
+		connection.command("CREATE TABLE public.once (n int); DROP TABLE public.once");
 	});
 	EXPECT_EQ(calls, 2);
 	const auto backend_after = [&](const std::string &sql) {

@@ -46,7 +46,7 @@ std::string misfit_of(const VectorColumn &column, const model::Vector &vector)
 TEST(MultiVectors, HaveTheBinaryFormOfMultivec)
 {
 	postgres::Parameters parameters({});
-	EXPECT_EQ(parameters.add_multi_vector({1, {-2, 0}}), "$1::multivec");
+	EXPECT_EQ(parameters.add_multi_vector({1, {-2, 0}}), "$1::public.multivec");
 	const std::string bytes = parameters.value(0);
 	EXPECT_EQ(bytes, std::string("\0\0\0\2\0\1\0\0\xc0\0\0\0\0\0\0\0", 16));
 	const MultiVector read = postgres::read_multi_vector(bytes);
@@ -62,7 +62,7 @@ TEST(MultiVectors, AreNullInAnArrayWhenAbsent)
 	constexpr size_t kHeadOfArray = 20;
 	const MultiVector one{1, {5}};
 	postgres::Parameters parameters({});
-	EXPECT_EQ(parameters.add_multi_vectors(std::vector<const MultiVector *>{nullptr, &one}), "$1::multivec[]");
+	EXPECT_EQ(parameters.add_multi_vectors(std::vector<const MultiVector *>{nullptr, &one}), "$1::public.multivec[]");
 	const std::string elements = parameters.value(0).substr(kHeadOfArray);
 	EXPECT_EQ(elements.substr(0, 8), std::string("\xff\xff\xff\xff\0\0\0\x0c", 8));
 	EXPECT_EQ(postgres::read_multi_vector(elements.substr(8)).values, one.values);

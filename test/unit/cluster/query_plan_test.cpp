@@ -410,12 +410,13 @@ TEST(QueryScorer, BecomesSql)
 	const auto sql = [&](const shard::VectorScorer &scorer, shard::Evaluated evaluated) {
 		return shard::distance_sql(params, "c", scorer, evaluated, &parameters);
 	};
-	EXPECT_EQ(sql(DenseVector{1, 2}, shard::Evaluated::kOnce), "(c <#> $1::vector)");
+	EXPECT_EQ(sql(DenseVector{1, 2}, shard::Evaluated::kOnce), "(c OPERATOR(public.<#>) $1::public.vector)");
 	EXPECT_EQ(sql(shard::BestScore{{DenseVector{1, 2}}, {}}, shard::Evaluated::kInPlace),
-			  "(c <#> vecquery_best_score($2::vector[], $3::vector[]))");
+			  "(c OPERATOR(public.<#>) public.vecquery_best_score($2::public.vector[], $3::public.vector[]))");
 	EXPECT_EQ(sql(shard::Feedback{DenseVector{1, 2}, {DenseVector{3, 4}}, {0.5}, 1, 2, 3}, shard::Evaluated::kOnce),
-			  "(c <#> (SELECT vecquery_feedback($4::vector, $5::vector[], $6::float8[], $7::float8, $8::float8, "
-			  "$9::float8)))");
+			  "(c OPERATOR(public.<#>) (SELECT public.vecquery_feedback($4::public.vector, $5::public.vector[], "
+			  "($6::float8[])::double precision[], ($7::float8)::double precision, ($8::float8)::double precision, "
+			  "($9::float8)::double precision)))");
 	EXPECT_EQ(shard::score_of(params, shard::SumScores{}, -1.5), 1.5f);
 }
 
@@ -428,8 +429,9 @@ TEST(QueryScorer, BecomesSqlOverPieces)
 		return shard::distance_sql(wide, "c", scorer, shard::Evaluated::kOnce, &parameters);
 	};
 	const auto similarity = [](int number) {
-		return "(SELECT -sum(vector_l2_squared_distance(a, b)) FROM unnest(c, $" + std::to_string(number) +
-			   "::vector[]) AS pieces (a, b))";
+		return "(SELECT -sum(public.vector_l2_squared_distance((a)::public.vector, (b)::public.vector)) FROM unnest(c, "
+			   "$" +
+			   std::to_string(number) + "::public.vector[]) AS pieces (a, b))";
 	};
 	const DenseVector vector(20000, 1.0f);
 	EXPECT_EQ(sql(vector), "(SELECT sqrt(-r1) FROM (SELECT " + similarity(1) +

@@ -24,7 +24,7 @@ void expect_same_sparse(const SparseVector &found, const SparseVector &wanted)
 TEST(SparseVectors, HaveTheBinaryFormOfSparsevec)
 {
 	postgres::Parameters parameters({});
-	EXPECT_EQ(parameters.add_sparse_vector({{UINT32_MAX}, {-2}}), "$1::sparsevec");
+	EXPECT_EQ(parameters.add_sparse_vector({{UINT32_MAX}, {-2}}), "$1::public.sparsevec");
 	const std::string bytes = parameters.value(0);
 	EXPECT_EQ(bytes, std::string("\0\0\0\0\0\0\0\1\0\0\0\1\xff\xff\xff\xff\xc0\0\0\0", 20));
 	expect_same_sparse(postgres::read_sparse_vector(bytes), {{UINT32_MAX}, {-2}});

@@ -32,21 +32,27 @@ std::string sql_of(const model::Filter &filter, const shard::ShardSchema &schema
 	return shard::filter_sql(filter, schema, &parameters);
 }
 
+std::string test_sql(const std::string &path, const std::string &test, int parameter,
+					 const std::string &schema = "NULL")
+{
+	return "public.payload_test((t.payload)::jsonb, ('" + path + "')::text, ('" + test + "')::text, $" +
+		   std::to_string(parameter) + "::jsonb, (" + schema + ")::jsonb)";
+}
+
 TEST(FilterSql, ClausesAreAndOrNot)
 {
 	EXPECT_EQ(sql_of({}), "true");
-	EXPECT_EQ(sql_of({{equals("a", true)}, {}, {}, {}}), "payload_test(t.payload, 'a', 'match_bool', $1::jsonb)");
+	EXPECT_EQ(sql_of({{equals("a", true)}, {}, {}, {}}), test_sql("a", "match_bool", 1));
 	EXPECT_EQ(
 		sql_of(
 			{{equals("a", int64_t(1))}, {equals("b", true), equals("c", true)}, {equals("d", std::string("x"))}, {}}),
-		"(payload_test(t.payload, 'a', 'match_integer', $1::jsonb) AND NOT payload_test(t.payload, 'd', "
-		"'match_keyword', $2::jsonb) AND (payload_test(t.payload, 'b', 'match_bool', $3::jsonb) OR "
-		"payload_test(t.payload, 'c', 'match_bool', $4::jsonb)))");
+		"(" + test_sql("a", "match_integer", 1) + " AND NOT " + test_sql("d", "match_keyword", 2) + " AND (" +
+			test_sql("b", "match_bool", 3) + " OR " + test_sql("c", "match_bool", 4) + "))");
 	const auto at_least = [](uint64_t count) {
 		return sql_of({{}, {}, {}, model::MinShould{{equals("a", true), model::HasVectorCondition{"v"}}, count}});
 	};
-	EXPECT_EQ(at_least(1), "(payload_test(t.payload, 'a', 'match_bool', $1::jsonb) OR false)");
-	EXPECT_EQ(at_least(2), "(payload_test(t.payload, 'a', 'match_bool', $1::jsonb) AND false)");
+	EXPECT_EQ(at_least(1), "(" + test_sql("a", "match_bool", 1) + " OR false)");
+	EXPECT_EQ(at_least(2), "(" + test_sql("a", "match_bool", 1) + " AND false)");
 	EXPECT_EQ(at_least(3), "false");
 	const model::HasVectorCondition never{"v"};
 	EXPECT_EQ(sql_of({{}, {}, {}, model::MinShould{{never, never, never}, 2}}),
@@ -57,8 +63,7 @@ TEST(FilterSql, ValuesAreParametersAndPathsAreQuoted)
 {
 	postgres::Parameters parameters({1, 2});
 	const model::Filter filter{{equals("it's.\"a b\"", std::string("va'l\"ue\n"))}, {}, {}, {}};
-	EXPECT_EQ(shard::filter_sql(filter, {}, &parameters),
-			  "payload_test(t.payload, 'it''s.\"a b\"', 'match_keyword', $1::jsonb)");
+	EXPECT_EQ(shard::filter_sql(filter, {}, &parameters), test_sql("it''s.\"a b\"", "match_keyword", 1));
 	EXPECT_EQ(parameters.value(0), "\x01\"va'l\\\"ue\\u000a\"");
 }
 
@@ -68,10 +73,10 @@ TEST(FilterSql, SeveralTestsOfAFieldAreAlternatives)
 	condition.key = "a";
 	condition.match = model::MatchAny{{}, {1, 2}};
 	condition.range = model::NumberRange{0.5, {}, {}, 1e300};
-	EXPECT_EQ(sql_of({{condition}, {}, {}, {}}), "(payload_test(t.payload, 'a', 'any_integer', $1::jsonb) OR "
-												 "payload_test(t.payload, 'a', 'range', $2::jsonb))");
+	EXPECT_EQ(sql_of({{condition}, {}, {}, {}}),
+			  "(" + test_sql("a", "any_integer", 1) + " OR " + test_sql("a", "range", 2) + ")");
 	condition.values_count = model::ValuesCount{1, {}, {}, {}};
-	EXPECT_EQ(sql_of({{condition}, {}, {}, {}}), "payload_test(t.payload, 'a', 'values_count', $1::jsonb)");
+	EXPECT_EQ(sql_of({{condition}, {}, {}, {}}), test_sql("a", "values_count", 1));
 }
 
 TEST(FilterSql, NestedFiltersAreJson)
@@ -101,8 +106,9 @@ TEST(FilterSql, NestedConditionsNameTheIndexesThatMatter)
 	const model::Filter inner{{equals("a", text)}, {}, {equals("b", text), equals("plain", text)}, {}};
 	const model::NestedCondition nested{"o", std::make_shared<model::Filter>(inner)};
 	EXPECT_EQ(sql_of({{nested}, {}, {}, {}}, schema),
-			  R"(payload_test(t.payload, 'o', 'nested', $1::jsonb, '{"o[].a":{"type":"keyword","nested":"o[]"},)"
-			  R"("o[].b":{"type":"keyword","nested":"o[]","demanded":false}}'))");
+			  test_sql("o", "nested", 1,
+					   R"('{"o[].a":{"type":"keyword","nested":"o[]"},)"
+					   R"("o[].b":{"type":"keyword","nested":"o[]","demanded":false}}')"));
 }
 
 TEST(Binary, PointIds)
@@ -110,7 +116,7 @@ TEST(Binary, PointIds)
 	for (const model::PointId &id : {model::PointId(uint64_t(0)), model::PointId(UINT64_MAX),
 									 model::PointId(*model::parse_uuid("936da01f-9abd-4d9d-80c7-02af85c822a8"))}) {
 		postgres::Parameters parameters({1, 2});
-		EXPECT_EQ(parameters.add_point_id(id), "$1::point_id");
+		EXPECT_EQ(parameters.add_point_id(id), "$1::public.point_id");
 		EXPECT_EQ(postgres::read_point_id(parameters.value(0)), id);
 	}
 	EXPECT_THROW(postgres::read_point_id("short"), model::Error);
