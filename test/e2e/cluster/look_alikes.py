@@ -154,8 +154,11 @@ def test_a_literal_is_not_read_as_another_roles_row_type(node: Peer) -> None:
 
 
 def test_no_overload_stops_the_start(node: Peer) -> None:
-    node.psql("""SET ROLE shop; CREATE FUNCTION pg_table_size(oid) RETURNS bigint RETURN nextval('calls');
-        CREATE FUNCTION text_index_versions(more int DEFAULT 0) RETURNS bigint RETURN nextval('calls')""")
+    node.psql("SET ROLE shop; CREATE FUNCTION pg_table_size(oid) RETURNS bigint RETURN nextval('calls')")
+    blocking = "CREATE FUNCTION text_index_versions(more int DEFAULT 0) RETURNS bigint RETURN nextval('calls')"
+    assert "ambiguous" in node.psql_error(f"SET ROLE shop; {blocking}")
+    # It can be older than the extension's guard.
+    node.psql(f"SET vecext.allow_name_clashes = on; {blocking}; ALTER FUNCTION text_index_versions(int) OWNER TO shop")
     node.restart().get("/collections/watched")
     same(node.psql("SELECT is_called FROM calls"), "f")
 
