@@ -104,9 +104,9 @@ PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamLis
 
 PlannedStmt *on_planner(Query *query, const char *text, int options, ParamListInfo parameters)
 {
-	const int path_level = pg::enter_path_for_plan();
+	const pg::PathScope path = pg::enter_path_for_plan();
 	PlannedStmt *statement = foreign::plan_with_local_reads(plan_searches, query, text, options, parameters);
-	pg::leave_application_path(path_level);
+	pg::leave_application_path(path);
 	return statement;
 }
 
@@ -145,9 +145,9 @@ void on_executor_start(QueryDesc *query, int flags)
 	foreign::refuse_exchanged_tables(query);
 	if (!(flags & EXEC_FLAG_EXPLAIN_ONLY))
 		foreign::refuse_tables_behind_pending_rows(query);
-	const int path_level = pg::enter_path_for_plan();
+	const pg::PathScope path = pg::enter_path_for_plan();
 	(earlier_hooks.executor_start ? earlier_hooks.executor_start : standard_ExecutorStart)(query, flags);
-	pg::leave_application_path(path_level);
+	pg::leave_application_path(path);
 	foreign::check_view_inserts(query);
 	pg::mark_statement_memory(query);
 	pg::allow_hot_updates(query);
@@ -157,9 +157,9 @@ void on_executor_start(QueryDesc *query, int flags)
 /* The arguments differ between versions of PostgreSQL. */
 template <class... Arguments> void on_executor_run(Arguments... arguments)
 {
-	const int path_level = pg::enter_path_for_plan();
+	const pg::PathScope path = pg::enter_path_for_plan();
 	(earlier_hooks.executor_run ? earlier_hooks.executor_run : standard_ExecutorRun)(arguments...);
-	pg::leave_application_path(path_level);
+	pg::leave_application_path(path);
 }
 
 void on_executor_end(QueryDesc *query)

@@ -17,6 +17,7 @@ extern "C" {
 #include "utils/syscache.h"
 }
 
+#include "pg/function_path.h"
 #include "pg/settings.h"
 
 namespace vecext::pg {
@@ -29,8 +30,8 @@ constexpr char kPathForPlans[] = "pg_catalog, pg_vecext_plans, pg_temp";
 char *application_path = nullptr;
 bool refuses_overloads = false;
 
-/* Of the outermost call that has switched the path: its level of settings, and the hooked calls that are running. */
-int level_of_call = 0;
+/* Of the outermost call that has switched the path: its scope, and the hooked calls that are running. */
+PathScope scope_of_call = {};
 int running_calls = 0;
 
 bool has_session_path(const char *path)
@@ -38,11 +39,16 @@ bool has_session_path(const char *path)
 	return strcmp(namespace_search_path, path) == 0;
 }
 
-int enter_application_path()
+void set_search_path(const char *path, GucAction action)
+{
+	set_config_option("search_path", path, PGC_USERSET, PGC_S_SESSION, action, true, 0, false);
+}
+
+PathScope enter_application_path(const char *marker, const char *path)
 {
 	const int level = NewGUCNestLevel();
-	set_config_option("search_path", application_path, PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true, 0, false);
-	return level;
+	set_search_path(path, GUC_ACTION_SAVE);
+	return {level, marker};
 }
 
 /* A function in C does not look names up, unless it is a trigger. A body in standard SQL is resolved already. */
@@ -83,24 +89,30 @@ void switch_path_for_call(FmgrHookEventType event, Oid function)
 		if (running_calls > 0) {
 			running_calls++;
 		} else if (needs_application_path(function)) {
-			level_of_call = enter_application_path();
+			scope_of_call =
+				has_session_path(kPathForPlans)
+					? enter_path_for_plan()
+					: enter_application_path(kPathForFunctions, path_for_function(application_path, function));
 			running_calls = 1;
 		}
 	} else if (running_calls > 0 && --running_calls == 0 && event == FHET_END) {
-		leave_application_path(level_of_call);
+		leave_application_path(scope_of_call);
 	}
 }
 
-int enter_path_for_plan()
+PathScope enter_path_for_plan()
 {
-	return has_session_path(kPathForPlans) ? enter_application_path() : 0;
+	return has_session_path(kPathForPlans) ? enter_application_path(kPathForPlans, application_path) : PathScope{};
 }
 
-/* A function with settings of its own has already left their level, and ours with it. */
-void leave_application_path(int level)
+/* A function with settings of its own has already left their level, and ours with it. A plain SET outlasts all levels. */
+void leave_application_path(PathScope scope)
 {
-	if (level != 0)
-		AtEOXact_GUC(true, std::min(level, NewGUCNestLevel()));
+	if (scope.marker == nullptr)
+		return;
+	AtEOXact_GUC(true, std::min(scope.level, NewGUCNestLevel()));
+	if (!has_session_path(scope.marker))
+		set_search_path(scope.marker, GUC_ACTION_SET);
 }
 
 } /* namespace vecext::pg */

@@ -8,7 +8,7 @@
  * Whoever can set that path could also set the other one. So no privilege is gained: a function with its own path, an
  * extension's script and a restricted operation all replace the marker, and nothing below them is affected.
  *
- *   pg_catalog, pg_vecext_functions, pg_temp    the application's functions get the path
+ *   pg_catalog, pg_vecext_functions, pg_temp    the application's functions get the path, as function_path.h allows
  *   pg_catalog, pg_vecext_plans, pg_temp        so does all planning and running of a statement whose names are resolved
  */
 #pragma once
@@ -23,9 +23,13 @@ void define_application_path();
 bool needs_application_path(Oid function);
 void switch_path_for_call(FmgrHookEventType event, Oid function);
 
-/* These surround the planner and the executor. The first returns 0 if it has changed nothing. After an error, the
- * transaction's abort restores the path. */
-int enter_path_for_plan();
-void leave_application_path(int level);
+struct PathScope {
+	int level;          /* of settings */
+	const char *marker; /* the session's own path; null if nothing was changed */
+};
+
+/* These surround the planner and the executor. After an error, the transaction's abort restores the path. */
+PathScope enter_path_for_plan();
+void leave_application_path(PathScope scope);
 
 } /* namespace vecext::pg */

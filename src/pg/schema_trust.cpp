@@ -109,7 +109,43 @@ public:
 		return doubts_;
 	}
 
+	/* name(value) can be a cast, so functions and types can pass for each other. The row types of tables cannot. */
+	List *look_alikes()
+	{
+		const auto is_called = [this](const NameData &name) {
+			return has_trusted(PROCNAMEARGSNSP, name, Anum_pg_proc_proowner) ||
+				   has_trusted(TYPENAMENSP, name, Anum_pg_type_typowner);
+		};
+		scan<FormData_pg_proc>(ProcedureRelationId, [&](const auto &function) {
+			if (is_strange(function.pronamespace, function.proowner) && is_called(function.proname))
+				doubt_object(function.pronamespace, function.proowner, {ProcedureRelationId, function.oid, 0});
+		});
+		scan<FormData_pg_operator>(OperatorRelationId, [&](const auto &op) {
+			if (is_strange(op.oprnamespace, op.oprowner) &&
+				has_trusted(OPERNAMENSP, op.oprname, Anum_pg_operator_oprowner))
+				doubt_object(op.oprnamespace, op.oprowner, {OperatorRelationId, op.oid, 0});
+		});
+		scan<FormData_pg_type>(TypeRelationId, [&](const auto &type) {
+			if (is_strange(type.typnamespace, type.typowner) && !OidIsValid(type.typrelid) &&
+				!OidIsValid(type.typelem) && is_called(type.typname))
+				doubt_object(type.typnamespace, type.typowner, {TypeRelationId, type.oid, 0});
+		});
+		return doubts_;
+	}
+
 private:
+	bool has_trusted(SysCacheIdentifier cache, const NameData &name, AttrNumber owner_column) const
+	{
+		CatCList *namesakes = SearchSysCacheList1(cache, NameGetDatum(&name));
+		bool is_found = false, is_null = false;
+		for (int i = 0; i < namesakes->n_members && !is_found; i++)
+			is_found = is_trusted_role(
+				DatumGetObjectId(SysCacheGetAttr(cache, &namesakes->members[i]->tuple, owner_column, &is_null)),
+				owners_);
+		ReleaseSysCacheList(namesakes);
+		return is_found;
+	}
+
 	template <class Form, class Visit> static void scan(Oid catalog, Visit visit)
 	{
 		Relation table = table_open(catalog, AccessShareLock);
@@ -184,6 +220,11 @@ bool is_trusted_role(Oid role, const List *owners)
 List *doubts_about(const List *schemas, const List *owners)
 {
 	return SchemaReview(schemas, owners).doubts();
+}
+
+List *look_alikes_in(const List *schemas, const List *owners)
+{
+	return SchemaReview(schemas, owners).look_alikes();
 }
 
 } /* namespace vecext::pg */

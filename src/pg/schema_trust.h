@@ -20,4 +20,8 @@ struct SchemaDoubt {
  * A table of such a role counts only if another of the schemas has its name too. */
 List *doubts_about(const List *schemas, const List *owners);
 
+/* The same only for the schemas in which an untrusted function, operator or type has the name of a trusted one. Such
+ * a look-alike can take a call that was not meant for it. */
+List *look_alikes_in(const List *schemas, const List *owners);
+
 } /* namespace vecext::pg */

@@ -7,5 +7,5 @@
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cd "$here/../.."
-words=$(grep -rhoE '\b[a-z][a-z0-9_]+\b' cluster/{collection,maintenance,postgres,shard,snapshot} --include='*.cpp' | sort -u | tr '\n' ' ')
+words=$(grep -rhoE '\b[a-z][a-z0-9_]+\b' cluster/{collection,maintenance,postgres,shard,snapshot} sql/fdw --include='*.cpp' --include='*.sql' | sort -u | tr '\n' ' ')
 exec "$STAGE_BIN/psql" -Xq -v ON_ERROR_STOP=1 -v words="$words" -f "$here/look_alikes.sql" "$1"

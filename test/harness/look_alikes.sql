@@ -47,7 +47,7 @@ CREATE TEMP TABLE original AS
 		pronargdefaults::integer AS defaults, provariadic <> 0 AS is_variadic
 	FROM pg_proc WHERE pronamespace = :'home'::regnamespace OR pronamespace = 'pg_catalog'::regnamespace AND proname IN (TABLE word)
 	UNION ALL SELECT 'OPERATOR', oprname, ARRAY[oprleft, oprright], oprresult, 0, false FROM pg_operator
-	WHERE oprnamespace = :'home'::regnamespace OR oprleft IN ('oid'::regtype, 'text'::regtype, 'jsonb'::regtype, 'int8'::regtype)
+	WHERE oprnamespace = :'home'::regnamespace AND oprleft <> 0 OR oprleft IN ('oid'::regtype, 'text'::regtype, 'jsonb'::regtype, 'int8'::regtype)
 		AND oprright IN (TABLE common);
 
 CREATE TEMP TABLE look_alike AS

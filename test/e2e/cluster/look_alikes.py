@@ -163,6 +163,24 @@ def test_no_overload_stops_the_start(node: Peer) -> None:
     same(node.psql("SELECT is_called FROM calls"), "f")
 
 
+def test_a_triggers_set_does_not_change_the_path_of_vecextd(node: Peer) -> None:
+    node.put("/collections/watched/vectors/w", {"dense": PLAIN})
+    node.psql("""CREATE FUNCTION set_path() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN SET search_path = public; END';
+        CREATE EVENT TRIGGER setting ON ddl_command_end EXECUTE FUNCTION set_path()""")
+    answer = node.request("DELETE", "/collections/watched/vectors/w")
+    same((node.psql("DROP EVENT TRIGGER setting; SELECT is_called FROM calls"), answer.status), ("f", 200))
+
+
+def test_an_applications_function_meets_no_look_alike(node: Peer) -> None:
+    node.put("/collections/labels", {"vectors": PLAIN})
+    table = node.psql("SELECT table_name FROM qdrant_storage.collection_sizes WHERE name = 'labels'")
+    node.psql(f"""CREATE FUNCTION label(p jsonb) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN concat(p->>''t''); END';
+        CREATE INDEX ON qdrant_storage.{table} (label(payload)); SET ROLE shop;
+        CREATE FUNCTION concat(text) RETURNS text RETURN nextval('calls')""")
+    node.put("/collections/labels/points?wait=true", {"points": [{"id": 1, "vector": [1, 2], "payload": {"t": "a"}}]})
+    same(node.psql("SELECT is_called FROM calls"), "f")
+
+
 @pytest.fixture(scope="session")
 def beset(cluster: Cluster) -> Peer:
     """A node that has stored a collection. Then the extension's schema got an odd name and the look-alikes."""
@@ -219,6 +237,24 @@ def test_attached_tables_work_among_them(beset: Peer) -> None:
         same(found(beset, "wares", "query", query | {"filter": RED}), [1, 2])
     same(found(beset, "wares", "scroll", {"offset": 2}), [2])
     same(beset.get("/collections/wares")["points_count"], 2)
+    nothing_has_run(beset)
+
+
+def test_the_procedures_work_among_them_with_any_path(beset: Peer) -> None:
+    sql(beset, f"ALTER ROLE postgres SET search_path = {ODD_SCHEMA}")
+    for statement in (
+        f"CALL qdrant_admin.create_collection('called', '{json.dumps({'vectors': PLAIN})}')",
+        """CALL qdrant_admin.create_index('called', 'n', 'integer', '{"range": false}')""",
+        "CALL qdrant_admin.drop_index('called', 'n')",
+        "CALL qdrant_admin.set_alias('other', 'called')",
+        "CALL qdrant_admin.drop_alias('other')",
+        "CALL qdrant_admin.create_snapshot('called')",
+        "CALL qdrant_admin.drop_collection('called')",
+        "TABLE qdrant_admin.attached_tables",
+        "SELECT qdrant_admin.detach_table('wares')",
+    ):
+        beset.psql(statement)
+    sql(beset, "ALTER ROLE postgres RESET search_path")
     nothing_has_run(beset)
 
 
