@@ -164,6 +164,14 @@ inline bool walk_expression(Node *node, NodeTest test, void *context)
 	return expression_tree_walker(node, reinterpret_cast<bool (*)()>(reinterpret_cast<void (*)()>(test)), context);
 #endif
 }
+inline bool walk_plan_state(PlanState *node, bool (*test)(PlanState *, void *), void *context)
+{
+#if PG_VERSION_NUM >= 160000
+	return planstate_tree_walker(node, test, context);
+#else
+	return planstate_tree_walker(node, reinterpret_cast<bool (*)()>(reinterpret_cast<void (*)()>(test)), context);
+#endif
+}
 inline bool walk_query(Query *query, NodeTest test, void *context, int flags)
 {
 #if PG_VERSION_NUM >= 160000

@@ -52,6 +52,11 @@ is "$(beside "UPDATE t SET kind = kind WHERE id < 10" "SET vecext.filter_strateg
 	SELECT sum(pg_stat_get_xact_tuples_returned(oid)) < 3000 FROM pg_class WHERE relname ~ '^shares'")" "5 t " \
 	"a recheck looks up its row in a long list"
 
+sql "CREATE TABLE readers AS SELECT 'me' AS name, generate_series(1, 300) AS item; CREATE INDEX ON readers (name, item); ANALYZE readers"
+own="id = 0 OR EXISTS (SELECT FROM readers WHERE name = (SELECT 'me') AND item = id)"
+is "$(beside "UPDATE t SET kind = kind WHERE id < 10" "SELECT id FROM t WHERE $own ORDER BY v <-> '[5.1,0,1]' LIMIT 3 FOR UPDATE")" \
+	"5 6 4 " "that lookup may have a subquery that only the rechecks run"
+
 # A cursor reads on while its rows are deleted and vacuumed.
 is "$(psql -XAtq 2>&1 <<-SQL | tr '\n' ' '
 	BEGIN ISOLATION LEVEL REPEATABLE READ;

@@ -30,6 +30,7 @@ extern "C" {
 #include "pg/arena.h"
 #include "search/run/explain_lines.h"
 #include "search/run/plan_numbers.h"
+#include "search/run/recheck_parameters.h"
 #include "search/run/volatile_quals.h"
 
 namespace vecext::search {
@@ -446,15 +447,11 @@ void forget_changed_bitmap(PlanBitmap &bitmap, Bitmapset *changed_parameters, bo
 	MemoryContextReset(bitmap.context);
 }
 
-/* EvalPlanQualBegin() sets all parameters anew for each recheck, but does not mark them as changed. A list, a bitmap
- * or a hashed subplan would then serve an outer row that it was not made for. So the rescan starts again with them. */
 void rescan(CustomScanState *node)
 {
 	VectorScanState *state = state_of(node);
-	if (PlanState *own = &node->ss.ps;
-		own->state->es_epq_active != nullptr && !bms_is_subset(own->plan->allParam, own->chgParam)) {
-		own->chgParam = bms_add_members(own->chgParam, own->plan->allParam);
-		ExecReScan(own);
+	if (node->ss.ps.state->es_epq_active != nullptr && renew_for_recheck(&node->ss.ps)) {
+		ExecReScan(&node->ss.ps); /* which tells the subplans, and comes back here */
 		return;
 	}
 	const bool lacks_keys = state->lists.rescan();

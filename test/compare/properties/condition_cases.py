@@ -32,6 +32,7 @@ KEYS += ["b < 3", "a IS NULL", "id % 3 = 0", """readers ~@ '{{"must": {{"key": "
 MEMBERS = "FROM members WHERE asker = {n}"
 SUBQUERIES = [f"a IN (SELECT team {MEMBERS})", f"EXISTS (SELECT {MEMBERS} AND members.team = items.a)"]
 SUBQUERIES += [f"b IN (SELECT team {MEMBERS})", f"a = ANY (ARRAY(SELECT team {MEMBERS}))"]
+SUBQUERIES += ["EXISTS (SELECT FROM members WHERE asker = (SELECT {n}) AND members.team = items.a)"] * 2
 FIXED = ["{flag}", "NOT {flag}", "{team} IS NULL", "{divisor} > 0", "cardinality({names}) = 0"]
 # Each fails if it is evaluated without its guard.
 GUARDED = ["{divisor} <> 0 AND a = 12 / {divisor}", "{divisor} <> 0 AND (b, a) > (5, 12 / {divisor})"]
