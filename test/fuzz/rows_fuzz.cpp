@@ -47,9 +47,10 @@ const std::vector<shard::TableColumn> kColumns = shard::table_columns(kSchema, t
 bool is_known_word(std::string_view word)
 {
 	constexpr std::string_view kWords[] = {
-		"SELECT", "CASE",     "WHEN",    "THEN", "ELSE", "END", "t",   "id",  "version",    "payload", "v",    "NULL",
-		"IS",     "DISTINCT", "FROM",    "AND",  "OR",   "NOT", "ANY", "ALL", "IN",         "unnest",  "true", "false",
-		"int",    "float",    "COLLATE", "C",    "utf",  "a",   "b",   "AS",  "pg_catalog", ""};
+		"SELECT", "CASE",   "WHEN",       "THEN",     "ELSE",     "END",    "t",       "id",  "version", "payload",
+		"v",      "NULL",   "IS",         "DISTINCT", "FROM",     "AND",    "OR",      "NOT", "ANY",     "ALL",
+		"IN",     "unnest", "true",       "false",    "int",      "float",  "COLLATE", "C",   "utf",     "a",
+		"b",      "AS",     "pg_catalog", "public",   "OPERATOR", "bigint", ""};
 	return rows::is_among(word, kWords) || rows::is_function(word) || rows::is_among(word, rows::kOwnTypes) ||
 		   word == rows::kTextQueryType || std::ranges::count(rows::kBuiltinTypes, word, &rows::BuiltinType::name) > 0;
 }

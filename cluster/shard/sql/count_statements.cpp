@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "postgres/sql_text.h"
+#include "postgres/nul_escape.h"
 #include "postgres/own_names.h"
 #include "shard/sql/read_statements.h"
 

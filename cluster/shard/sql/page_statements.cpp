@@ -11,6 +11,7 @@
 
 #include "postgres/nul_escape.h"
 #include "postgres/own_names.h"
+#include "postgres/sql_text.h"
 #include "shard/attached/column_filter.h"
 #include "shard/sql/read_statements.h"
 

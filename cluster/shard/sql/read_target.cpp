@@ -10,6 +10,7 @@
 
 #include "postgres/nul_escape.h"
 #include "postgres/own_names.h"
+#include "postgres/sql_text.h"
 #include "vecext/filter/field_value.h"
 
 namespace vecext::shard {

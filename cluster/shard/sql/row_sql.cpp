@@ -8,6 +8,7 @@
 #include "model/error.h"
 #include "model/json_writer.h"
 #include "postgres/own_names.h"
+#include "postgres/sql_text.h"
 #include "shard/sql/read_statements.h"
 #include "shard/sql/text_sql.h"
 #include "shard/sql/tree_sql.h"

@@ -40,7 +40,7 @@ def a_refused_deletion_names_the_object_in_its_way(node, _):
     ):
         node.psql(f"CREATE {kind} obstacle {definition}")
         answer = node.request("DELETE", f"/collections/c{route}")
-        assert answer.status == 400 and f"{kind.lower()} obstacle" in answer.error, answer
+        assert answer.status == 400 and f"{kind.lower()} public.obstacle" in answer.error, answer
         node.put("/collections/c/points?wait=true", {"points": [{"id": 1, "vector": {"v": [1, 2]}}]})
         node.psql(f"DROP {kind} obstacle")
 

@@ -31,9 +31,9 @@ like "$(SUITE_JOBS=7 run)" 'suites.tsv: (late[1-6] \+[0-9]+ s,? ){5}[0-9.]+ min 
 
 table "library build 1 - - true" "program build 1 - library true" shared{1..8}" more 1 - program true" \
 	"single check 1 - alone true" "nightly long 60 0 - true"
-printf '600.0 1.0 1 %s\n' library program shared{1..8} >"$tree/times"
+printf '900.0 1.0 1 %s\n' library program shared{1..8} >"$tree/times"
 like "$("$tree/test/harness/record_times" "$tree/times" 2>&1)" 'lacks single$' "a partial run is not recorded"
 ok "so the table keeps its budget" "$tree/test/lint/check_suites"
 echo '59.5 1.0 1 single' >>"$tree/times"
 ok "a whole run is recorded" "$tree/test/harness/record_times" "$tree/times"
-like "$("$tree/test/lint/check_suites" 2>&1)" 'run would take 41.0 minutes' "the budget counts builds, shared suites and those that run alone"
+like "$("$tree/test/lint/check_suites" 2>&1)" 'run would take 61.0 minutes' "the budget counts builds, shared suites and those that run alone"
