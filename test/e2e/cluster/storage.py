@@ -115,7 +115,7 @@ def test_refused_changes_leave_nothing(a, b, c):
     a.psql("ALTER TABLE qdrant_storage.c1_s0 DROP v2")
     b.psql("DROP VIEW part")
     for path in ("/collections/old", "/collections/live/vectors/v"):
-        assert f"view mine in the database of peer {a.id}" in c.request("DELETE", path).error
+        assert f"view public.mine in the database of peer {a.id}" in c.request("DELETE", path).error
     long_path = random.Random(0).randbytes(3000).hex()
     assert "6000 bytes" in c.request("PUT", "/collections/old/index", index(long_path)).error
     wait_for_equal_catalogs([a, b, c])
