@@ -115,11 +115,13 @@ kept_after_snapshots() {
 }
 at_least "$(kept_after_snapshots)" 0.95 "snapshots evict no searched pages"
 
-# ---- a database of an earlier build ----
+# ---- a database of an earlier build; vecextd looks for functions when it connects ----
 
 sql "ALTER EXTENSION vecext DROP FUNCTION reuse_buffers; DROP FUNCTION reuse_buffers"
+restart
 at_most "$(kept_after_snapshots)" 0.5 "without reuse_buffers they do"
 sql "ALTER EXTENSION vecext DROP FUNCTION relation_memory; DROP FUNCTION relation_memory"
+restart
 is "$(answer moved/memory "$(part index,disk_bytes) > 0, $(part index,ram_bytes)")" "t|0" "without the functions there are still sizes"
 like "$(call POST moved/snapshots)" '"status":"ok"' "and snapshots"
 
