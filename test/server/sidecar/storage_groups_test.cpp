@@ -281,7 +281,7 @@ TEST_F(StorageGroups, ByAnIndexKeepFiltersAndThresholds)
 		std::is_sorted(hits.begin(), hits.end(), [](const auto &a, const auto &b) { return a.score < b.score; }));
 }
 
-/* The groups are those of the same fusion without groups. */
+/* The groups are those of the same fusion over `group_size` times as many points that have a group. */
 TEST_F(StorageGroups, FollowAFusion)
 {
 	fill("items", 1, 300);
@@ -297,6 +297,9 @@ TEST_F(StorageGroups, FollowAFusion)
 	request.group_size = 3;
 	model::QueryRequest plain = request.query;
 	plain.limit = 300;
+	plain.filter.emplace().must_not.emplace_back(model::IsEmptyCondition{request.group_by});
+	for (model::Prefetch &source : plain.prefetch)
+		source.limit *= request.group_size;
 	std::vector<uint64_t> ranking;
 	for (const model::ScoredPoint &point : dispatcher_.query("items", plain, kRead))
 		ranking.push_back(std::get<uint64_t>(point.id));
