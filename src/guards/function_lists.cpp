@@ -9,6 +9,7 @@ extern "C" {
 #include "nodes/makefuncs.h"
 #include "parser/parse_func.h"
 #include "utils/lsyscache.h"
+#include "utils/memutils.h"
 #include "utils/regproc.h"
 }
 
@@ -117,8 +118,10 @@ void complete_grant(Oid extension, GrantStmt *grant)
 
 } /* namespace */
 
+/* The command outlives an event trigger's memory, so its new parts go into its own. */
 void complete_function_lists(Oid extension, Node *command)
 {
+	MemoryContext caller = MemoryContextSwitchTo(GetMemoryChunkContext(command));
 	if (IsA(command, DropStmt)) {
 		if (auto *drop = castNode(DropStmt, command); is_function_kind(drop->removeType))
 			complete_drop(extension, drop);
@@ -130,6 +133,7 @@ void complete_function_lists(Oid extension, Node *command)
 		if (const auto *comment = castNode(CommentStmt, command); is_function_kind(comment->objtype))
 			complete_name(extension, castNode(ObjectWithArgs, comment->object));
 	}
+	MemoryContextSwitchTo(caller);
 }
 
 } /* namespace vecext::guards */

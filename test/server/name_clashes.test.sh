@@ -63,6 +63,9 @@ like "$(sql "SELECT rrf_score(rank() OVER ())" 2>&1)" 'not unique.*HINT: .*expli
 
 new_database commands
 sql "CREATE EXTENSION vector; $released_objects"
+# A later event trigger overwrites the memory of ours, which the changed commands must not use.
+PGUSER=postgres sql "CREATE FUNCTION scribble() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM repeat(''x'', 500); END';
+	CREATE EVENT TRIGGER write_over ON ddl_command_start EXECUTE FUNCTION scribble()"
 ok "DROP IF EXISTS skips a name that only the extension has" quietly "DROP FUNCTION IF EXISTS rrf_score, max_sim"
 privileges() {
 	sql "SELECT string_agg(oid::regprocedure::text, ' ' ORDER BY oid::regprocedure::text COLLATE \"C\") FROM pg_proc
