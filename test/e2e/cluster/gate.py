@@ -13,14 +13,14 @@ from peers import wait_until
 INSTALL = r"""
     CREATE SCHEMA gate;
     CREATE SEQUENCE gate.closed MINVALUE 0;
-    CREATE FUNCTION gate.pass() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+    CREATE FUNCTION gate.pass() RETURNS trigger LANGUAGE plpgsql AS $$
     BEGIN
         WHILE (SELECT last_value FROM gate.closed) >> substring(TG_TABLE_NAME FROM '_s(\d+)')::int & 1 = 1 LOOP
             PERFORM pg_sleep(0.02);
         END LOOP;
         RETURN NEW;
     END $$;
-    CREATE FUNCTION gate.add() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog AS $$
+    CREATE FUNCTION gate.add() RETURNS event_trigger LANGUAGE plpgsql AS $$
     DECLARE
         name text;
     BEGIN
