@@ -15,9 +15,9 @@ on_old "CREATE SCHEMA extensions; CREATE EXTENSION vector SCHEMA extensions; GRA
 	CREATE ROLE app; CREATE ROLE editor; CREATE ROLE mover LOGIN REPLICATION IN ROLE app, editor;
 	GRANT CREATE ON DATABASE shop TO mover; GRANT CREATE ON SCHEMA public TO app, editor;
 	SET search_path = public, extensions;
-	SET ROLE editor; CREATE TABLE \"Authors\" (id serial PRIMARY KEY, note text DEFAULT 'uses extensions. Many');
+	SET ROLE editor; CREATE TABLE \"Authors\" (id serial PRIMARY KEY, note text DEFAULT 'https://extensions.example.com');
 	INSERT INTO \"Authors\" SELECT FROM generate_series(1, 2); GRANT REFERENCES ON \"Authors\" TO app;
-	SET ROLE app; CREATE TYPE state AS ENUM ('draft', 'live');
+	SET ROLE app; CREATE SEQUENCE tickets; ALTER SEQUENCE tickets RESTART 7000; CREATE TYPE state AS ENUM ('draft', 'live');
 	CREATE TABLE items (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, author int REFERENCES \"Authors\",
 		state state NOT NULL DEFAULT 'live', v vector(3), h halfvec(3), s sparsevec(3), b bit(8));
 	INSERT INTO items (author, v, h, s, b) SELECT 1 + i % 2, v, v, v, i::bit(8)
@@ -46,9 +46,16 @@ becomes "" "with BYPASSRLS, the copy goes on by itself" sql -d shop "$waiting"
 
 on_old "INSERT INTO items (author, v) SELECT 2, ARRAY[-i, 0, 0] FROM generate_series(1, 10) i; DELETE FROM items WHERE id <= 50"
 becomes "$(on_old "$contents")" "all rows arrive, and what is written meanwhile" sql -d shop "$contents"
+sql -d shop "ALTER SUBSCRIPTION move DISABLE"
+becomes 0 "the subscription stalls" sql -d shop "SELECT count(pid) FROM pg_stat_subscription"
+on_old "UPDATE items SET state = 'draft' WHERE id = 99"
+fails "the switch is refused while an update is missing" paste_block 2
+sql -d shop "ALTER SUBSCRIPTION move ENABLE"
+becomes "$(on_old "$contents")" "the update arrives" sql -d shop "$contents"
 ok "the switch works" paste_block 2
+is "$(sql -d shop "SELECT nextval('tickets')")" 7000 "a restarted sequence keeps its value"
 is "$(sql -d shop "INSERT INTO items DEFAULT VALUES RETURNING id; INSERT INTO \"Authors\" DEFAULT VALUES RETURNING id, note")" \
-	$'311\n3|uses extensions. Many' "sequences go on, and defaults are unchanged"
+	$'311\n3|https://extensions.example.com' "sequences go on, and defaults are unchanged"
 is "$(sql -d shop "SELECT count(*) FROM pg_indexes WHERE indexdef ~ 'hnsw|ivfflat'; SELECT count(*) FROM pg_policy")" $'2\n1' \
 	"the indexes and the policy have come along"
 is "$(on_old "SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'move'")" 0 "the source keeps no slot"
