@@ -19,6 +19,7 @@ struct SearchGoal {
 	double reach;            /* share of the index's rows that a walk may come to */
 
 	bool all_rows; /* no LIMIT ends the reading */
+	bool exact;    /* only the first rows are read, but they must be those of a sort */
 	bool may_miss; /* the statement can bear a row that the range misses */
 	Relids outer;  /* relations whose current row the search needs */
 

@@ -203,6 +203,7 @@ SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &g
 		.offset = goal.ranged ? goal.range.form.offset : 0,
 		.all_rows = goal.all_rows && !serves_exists(root, goal),
 		.may_miss = goal.may_miss,
+		.exact = goal.exact,
 		.sorted_above = places_late_rows(root),
 		.function = get_opcode(goal.form.ordering),
 	};

@@ -102,6 +102,7 @@ private:
 		/* A range seeks all its rows. */
 		graph_.aimed_rank = sought < kMaxSought ? sought : 0;
 		graph_.settings = hnsw::aim_search(graph_.index, graph_.aimed_rank, plan.filter != nullptr);
+		graph_.settings.everything |= query.spec.exact;
 		graph_.coverage = coverage_of(query, graph_);
 		graph_.situation = situation_of(search_, graph_);
 		graph_.drawn = {};
@@ -150,6 +151,7 @@ std::optional<double> bound_graph_search(const FilteredSearch &search)
 		(facts.unindexed & (query.spec.unindexed | candidates::kHugeRows)) == 0) {
 		hnsw::ScanWants wants = hnsw::aim_search(index, sought_at_first(query), plan.filter != nullptr);
 		wants.everything |= filter_strategy != kChooseStrategy && is_exact(static_cast<Strategy>(filter_strategy));
+		wants.everything |= query.spec.exact;
 		least = hnsw::least_distance(index, wants);
 	}
 	MemoryContextSwitchTo(caller);

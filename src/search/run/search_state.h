@@ -26,6 +26,7 @@ struct SearchSpec {
 	double scale, offset; /* of the form that it bounds (distance_forms.h) */
 	bool all_rows;        /* no LIMIT ends the reading */
 	bool may_miss;        /* then: whether a range may be walked all the same (missed_rows.h) */
+	bool exact;           /* only the first rows are read, but they must be those of a sort */
 	bool sorted_above;    /* a row that is found late may come out of order (late_rows.h) */
 	Oid function;         /* of the distance operator */
 };

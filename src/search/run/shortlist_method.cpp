@@ -54,7 +54,7 @@ double ShortlistMethod::rows_wanted() const
 Strategy ShortlistMethod::choose_strategy()
 {
 	const auto forced = static_cast<Strategy>(filter_strategy);
-	const bool measures_all = needs_every_row() || is_exact(forced);
+	const bool measures_all = search_.query.spec.exact || needs_every_row() || is_exact(forced);
 	if (search_.bitmap.source == nullptr || forced == Strategy::kTable) {
 		if (measures_all)
 			return Strategy::kTable;

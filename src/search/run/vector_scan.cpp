@@ -619,7 +619,7 @@ List *encode_plan(const VectorScanPlan &plan)
 		list_make5_int(spec.ordered, spec.nulls_first, spec.nan_first, spec.ranged, static_cast<int>(spec.unindexed));
 	flags = list_concat(flags,
 						list_make5_int(plan.examples, plan.guarded, spec.all_rows, spec.may_miss, spec.sorted_above));
-	flags = list_concat(flags, list_make3_int(plan.inverted, spec.strict, plan.by_cosine));
+	flags = list_concat(flags, list_make4_int(plan.inverted, spec.strict, plan.by_cosine, spec.exact));
 	List *const objects = list_make2_oid(plan.index, spec.function);
 	return list_make5(objects, numbers, flags, plan.tests, list_make2(plan.bypassable, plan.key_terms));
 }
@@ -662,6 +662,7 @@ VectorScanPlan decode_plan(const List *custom_private)
 		.offset = number_at(numbers, 10),
 		.all_rows = list_nth_int(flags, 7) != 0,
 		.may_miss = list_nth_int(flags, 8) != 0,
+		.exact = list_nth_int(flags, 13) != 0,
 		.sorted_above = list_nth_int(flags, 9) != 0,
 		.function = lsecond_oid(objects),
 	};
