@@ -44,10 +44,13 @@ extern "C" {
 #include "pg/settings.h"
 #include "pg/statement_memory.h"
 #include "pg/storage/hot_updates.h"
+#include "search/plan/cutoff.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/list_lookups.h"
 #include "search/plan/named_queries.h"
+#include "search/plan/one_row_joins.h"
 #include "search/plan/range_estimate.h"
+#include "search/plan/unfit_indexes.h"
 #include "search/plan/unread_distance.h"
 #include "search/plan/vector_path.h"
 #include "search/run/lazy_merge.h"
@@ -65,7 +68,9 @@ struct {
 	get_relation_info_hook_type relation_info;
 	get_relation_stats_hook_type relation_stats;
 	set_rel_pathlist_hook_type rel_pathlist;
+	set_join_pathlist_hook_type join_pathlist;
 	create_upper_paths_hook_type upper_paths;
+	ExplainOneQuery_hook_type explain;
 	ExecutorStart_hook_type executor_start;
 	ExecutorRun_hook_type executor_run;
 	ExecutorEnd_hook_type executor_end;
@@ -118,6 +123,7 @@ void on_relation_info(PlannerInfo *root, Oid table, bool is_parent, RelOptInfo *
 	search::reserve_lookups(root, rel);
 	if (earlier_hooks.relation_info)
 		earlier_hooks.relation_info(root, table, is_parent, rel);
+	search::prepare_partition(root, rel);
 }
 
 bool on_relation_stats(PlannerInfo *root, RangeTblEntry *entry, AttrNumber column, VariableStatData *statistics)
@@ -133,11 +139,30 @@ void on_rel_pathlist(PlannerInfo *root, RelOptInfo *rel, Index number, RangeTblE
 	search::add_search_paths(root, rel, entry);
 }
 
+void on_join_pathlist(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, RelOptInfo *inner, JoinType type,
+					  JoinPathExtraData *extra)
+{
+	if (earlier_hooks.join_pathlist)
+		earlier_hooks.join_pathlist(root, join, outer, inner, type, extra);
+	if (type == JOIN_INNER)
+		search::add_one_row_join(root, join, outer, inner, extra);
+}
+
 void on_upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output, void *extra)
 {
 	if (earlier_hooks.upper_paths)
 		earlier_hooks.upper_paths(root, stage, input, output, extra);
+	search::use_cutoff(root, stage, input, output);
 	search::add_late_row_sorts(root, stage, input, output);
+}
+
+void on_explain(Query *query, int options, IntoClause *into, ExplainState *es, const char *text,
+				ParamListInfo parameters, QueryEnvironment *environment)
+{
+	const ExplainOneQuery_hook_type next = earlier_hooks.explain ? earlier_hooks.explain : pg::explain_query;
+	auto explain = [&] { next(query, options, into, es, text, parameters, environment); };
+	search::explain_with_unfit_indexes(
+		es, [](void *call) { (*static_cast<decltype(explain) *>(call))(); }, &explain);
 }
 
 void on_executor_start(QueryDesc *query, int flags)
@@ -207,7 +232,9 @@ void set_hooks()
 	earlier_hooks.relation_info = std::exchange(get_relation_info_hook, on_relation_info);
 	earlier_hooks.relation_stats = std::exchange(get_relation_stats_hook, on_relation_stats);
 	earlier_hooks.rel_pathlist = std::exchange(set_rel_pathlist_hook, on_rel_pathlist);
+	earlier_hooks.join_pathlist = std::exchange(set_join_pathlist_hook, on_join_pathlist);
 	earlier_hooks.upper_paths = std::exchange(create_upper_paths_hook, on_upper_paths);
+	earlier_hooks.explain = std::exchange(ExplainOneQuery_hook, on_explain);
 	earlier_hooks.executor_start = std::exchange(ExecutorStart_hook, on_executor_start);
 	earlier_hooks.executor_run = std::exchange(ExecutorRun_hook, ExecutorRun_hook_type{on_executor_run});
 	earlier_hooks.executor_end = std::exchange(ExecutorEnd_hook, on_executor_end);
@@ -234,6 +261,7 @@ void _PG_init(void)
 	vecext::pg::define_settings();
 	vecext::pg::define_application_path();
 	vecext::search::define_filtered_scan();
+	vecext::search::define_cutoff();
 	vecext::hnsw::define_copies();
 	vecext::hnsw::define_measuring();
 	vecext::hnsw::define_gpu_setting();

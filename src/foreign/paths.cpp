@@ -20,6 +20,7 @@ extern "C" {
 #include "foreign/group_paths.h"
 #include "foreign/join_lists.h"
 #include "foreign/plans.h"
+#include "search/plan/cutoff.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/missed_rows.h"
 #include "search/plan/query_level.h"
@@ -197,7 +198,7 @@ private:
 		if (!first_key_ || exprType(reinterpret_cast<Node *>(first_key_)) != FLOAT8OID)
 			return;
 		search::order_by_window_of_rank(root_);
-		if (search::is_missed_by_joins(root_, rel_) || search::aggregates_all_rows(root_) ||
+		if (search::is_missed_by_joins(root_, rel_) || search::aggregates_all_rows(root_) || search::cutoff_of(root_) ||
 			!search::reads_first_rows(root_) || search::would_lose_late_rows(root_))
 			return;
 		const ReadChoice choice{rel_, rows::Read::kNearest, first_key_, list ? list->condition : nullptr};

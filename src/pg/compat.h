@@ -74,6 +74,7 @@ extern "C" {
 #if PG_VERSION_NUM >= 170000
 #include "storage/read_stream.h"
 #endif
+#include "tcop/tcopprot.h"
 #include "utils/snapmgr.h"
 #include "utils/acl.h"
 #include "utils/fmgroids.h"
@@ -460,6 +461,60 @@ inline bool sorts_ascending(const PathKey *key)
 	return key->pk_cmptype == COMPARE_LT;
 #else
 	return key->pk_strategy == BTLessStrategyNumber;
+#endif
+}
+
+inline void set_sort_operator(SortGroupClause *order, Oid sort_operator, [[maybe_unused]] bool descends)
+{
+	order->sortop = sort_operator;
+#if PG_VERSION_NUM >= 180000
+	order->reverse_sort = descends;
+#endif
+}
+
+/* GROUP BY, without the keys that the planner has found redundant. */
+inline List *group_clauses(const PlannerInfo *root)
+{
+#if PG_VERSION_NUM >= 160000
+	return root->processed_groupClause;
+#else
+	return root->parse->groupClause;
+#endif
+}
+
+/* Whether DISTINCT can use an incremental sort. */
+inline constexpr bool kSortsDistinctInSteps = PG_VERSION_NUM >= 160000;
+
+/* A value that ends the window when `function` passes it, or null. Before 17 it may be that of another function. */
+inline Node *bound_of_window([[maybe_unused]] const WindowClause *window, [[maybe_unused]] const WindowFunc *function)
+{
+#if PG_VERSION_NUM >= 170000
+	const List *tests = function->runCondition;
+	return tests != NIL ? reinterpret_cast<Node *>(linitial_node(WindowFuncRunCondition, tests)->arg) : nullptr;
+#else
+	if (window->runCondition == NIL || !IsA(linitial(window->runCondition), OpExpr))
+		return nullptr;
+	const List *sides = linitial_node(OpExpr, window->runCondition)->args;
+	return static_cast<Node *>(IsA(linitial(sides), WindowFunc) ? lsecond(sides) : linitial(sides));
+#endif
+}
+
+/* What EXPLAIN does with a query if no hook is set. */
+inline void explain_query(Query *query, int options, IntoClause *into, ExplainState *es, const char *text,
+						  ParamListInfo parameters, QueryEnvironment *environment)
+{
+#if PG_VERSION_NUM >= 170000
+	standard_ExplainOneQuery(query, options, into, es, text, parameters, environment);
+#else
+	const BufferUsage before = pgBufferUsage;
+	instr_time start, duration;
+	INSTR_TIME_SET_CURRENT(start);
+	PlannedStmt *plan = pg_plan_query(query, text, options, parameters);
+	INSTR_TIME_SET_CURRENT(duration);
+	INSTR_TIME_SUBTRACT(duration, start);
+	BufferUsage used = {};
+	BufferUsageAccumDiff(&used, &pgBufferUsage, &before);
+	ExplainOnePlan(plan, into, es, text, parameters, environment, &duration, es->buffers ? &used : nullptr);
 #endif
 }
 

@@ -2,16 +2,22 @@
  * distance_forms.cpp: see distance_forms.h.
  */
 #include <cmath>
+#include <cstdlib>
+#include <string_view>
 
 #include "search/plan/distance_forms.h"
 
 extern "C" {
+#include "catalog/pg_namespace.h"
+#include "catalog/pg_operator.h"
 #include "catalog/pg_type.h"
+#include "nodes/makefuncs.h"
 #include "nodes/nodeFuncs.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
+#include "utils/syscache.h"
 
 PGDLLEXPORT Datum vecext_vector_cosine_distance(PG_FUNCTION_ARGS);
 PGDLLEXPORT Datum vecext_halfvec_cosine_distance(PG_FUNCTION_ARGS);
@@ -104,9 +110,12 @@ bool is_number(const Expr *expression, double *number)
 	if (!IsA(expression, Const))
 		return false;
 	const auto *constant = reinterpret_cast<const Const *>(expression);
-	if (constant->consttype != FLOAT8OID || constant->constisnull)
+	if ((constant->consttype != FLOAT8OID && constant->consttype != NUMERICOID) || constant->constisnull)
 		return false;
-	*number = DatumGetFloat8(constant->constvalue);
+	/* A cast of numeric could fail. */
+	*number = constant->consttype == FLOAT8OID
+				  ? DatumGetFloat8(constant->constvalue)
+				  : std::strtod(OidOutputFunctionCall(F_NUMERIC_OUT, constant->constvalue), nullptr);
 	return std::isfinite(*number);
 }
 
@@ -140,12 +149,15 @@ bool match_arithmetic(const Expr *expression, Step *step)
 	Expr *operand = number_first ? right : left;
 	switch (op->opfuncid) {
 	case F_FLOAT8PL:
+	case F_NUMERIC_ADD:
 		*step = {1, number, operand};
 		return true;
 	case F_FLOAT8MI:
+	case F_NUMERIC_SUB:
 		*step = number_first ? Step{-1, number, operand} : Step{1, -number, operand};
 		return true;
 	case F_FLOAT8MUL:
+	case F_NUMERIC_MUL:
 		*step = {number, 0, operand};
 		return true;
 	case F_FLOAT8DIV:
@@ -154,6 +166,22 @@ bool match_arithmetic(const Expr *expression, Step *step)
 	default:
 		return false;
 	}
+}
+
+bool only_rounds(const FuncExpr *call)
+{
+	const Oid id = call->funcid;
+	return id == F_FLOAT4_FLOAT8 || id == F_FLOAT8_FLOAT4 || id == F_NUMERIC_FLOAT8 || id == F_FLOAT8_NUMERIC ||
+		   id == F_ROUND_FLOAT8 || id == F_ROUND_NUMERIC || id == F_FLOOR_FLOAT8 || id == F_CEIL_FLOAT8 ||
+		   ((id == F_ROUND_NUMERIC_INT4 || id == F_TRUNC_NUMERIC_INT4) && IsA(lsecond(call->args), Const));
+}
+
+/* Inner products, scores by examples and those of multivectors can be negative. */
+bool is_never_negative(Expr *distance)
+{
+	const std::string_view name =
+		IsA(distance, OpExpr) ? get_func_name(get_opcode(castNode(OpExpr, distance)->opno)) : "";
+	return name.ends_with("_distance") && !name.starts_with("multivec");
 }
 
 /* The operator that says the same with its sides exchanged, by its function; 0:
@@ -199,6 +227,37 @@ bool match_distance_form(PlannerInfo *root, IndexOptInfo *index, Expr *expressio
 	form->offset = offset;
 	form->steps = steps;
 	return true;
+}
+
+Trend trend_of(Expr *score)
+{
+	check_stack_depth();
+	if (Step step; (match_unary_minus(score, &step) || match_arithmetic(score, &step)) && std::isnormal(step.scale)) {
+		const Trend inner = trend_of(step.operand);
+		return {inner.source, step.scale > 0 ? inner.direction : -inner.direction, inner.is_linear,
+				step.scale > 0 && step.offset >= 0 ? inner.least * step.scale + step.offset : -HUGE_VAL};
+	}
+	if (IsA(score, FuncExpr) && only_rounds(castNode(FuncExpr, score))) {
+		const Trend inner = trend_of(static_cast<Expr *>(linitial(castNode(FuncExpr, score)->args)));
+		return {inner.source, inner.direction, false, -HUGE_VAL};
+	}
+	const OpExpr *op;
+	Expr *left, *right;
+	double number;
+	if (take_apart(score, &op, &left, &right) && op->opfuncid == F_FLOAT8DIV && is_number(left, &number) && number > 0)
+		if (const Trend inner = trend_of(right); inner.least > 0 && is_never_negative(inner.source))
+			return {inner.source, -inner.direction, false, 0};
+	return {score, 1, true, 0};
+}
+
+Expr *negative(Expr *expression)
+{
+	const Oid op =
+		GetSysCacheOid4(OPERNAMENSP, Anum_pg_operator_oid, CStringGetDatum("-"), ObjectIdGetDatum(InvalidOid),
+						ObjectIdGetDatum(FLOAT8OID), ObjectIdGetDatum(PG_CATALOG_NAMESPACE));
+	Expr *result = make_opclause(op, FLOAT8OID, false, expression, nullptr, InvalidOid, InvalidOid);
+	set_opfuncid(reinterpret_cast<OpExpr *>(result));
+	return result;
 }
 
 bool match_distance_range(PlannerInfo *root, IndexOptInfo *index, Expr *condition, DistanceRange *range)

@@ -34,6 +34,20 @@ struct DistanceForm {
 /* Whether `expression` is a form of a distance that `index` orders by. */
 bool match_distance_form(PlannerInfo *root, IndexOptInfo *index, Expr *expression, DistanceForm *form);
 
+/* How a score follows the innermost expression that it is a monotone function of. Beyond the forms above, that
+ * covers casts, rounding and 1 / (1 + distance). The score is NULL or NaN only where its source is. */
+struct Trend {
+	Expr *source;
+	int direction;  /* 1 if the score never falls as the source rises, -1 if it never rises */
+	bool is_linear; /* as the forms above */
+	double least;   /* no score is lower, unless the source is negative */
+};
+
+Trend trend_of(Expr *score);
+
+/* The same float8 with the other sign. */
+Expr *negative(Expr *expression);
+
 /* A condition that bounds a distance from above: form < bound where the scale is
  * positive, form > bound where it is negative, or with "or equal". Not for scores
  * by examples, which are tested row by row. */

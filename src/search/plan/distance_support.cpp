@@ -6,7 +6,6 @@
 #include "pg/compat.h"
 
 extern "C" {
-#include "catalog/pg_namespace.h"
 #include "catalog/pg_operator.h"
 #include "catalog/pg_type.h"
 #include "nodes/makefuncs.h"
@@ -17,6 +16,8 @@ extern "C" {
 #include "utils/lsyscache.h"
 #include "utils/syscache.h"
 }
+
+#include "search/plan/distance_forms.h"
 
 namespace {
 
@@ -38,16 +39,6 @@ Expr *call_operator(const FuncExpr *call, Oid op)
 									 static_cast<Expr *>(lsecond(call->args)), InvalidOid, call->inputcollid);
 	set_opfuncid(reinterpret_cast<OpExpr *>(expression));
 	return expression;
-}
-
-Expr *negative(Expr *expression)
-{
-	const Oid op =
-		GetSysCacheOid4(OPERNAMENSP, Anum_pg_operator_oid, CStringGetDatum("-"), ObjectIdGetDatum(InvalidOid),
-						ObjectIdGetDatum(FLOAT8OID), ObjectIdGetDatum(PG_CATALOG_NAMESPACE));
-	Expr *result = make_opclause(op, FLOAT8OID, false, expression, nullptr, InvalidOid, InvalidOid);
-	set_opfuncid(reinterpret_cast<OpExpr *>(result));
-	return result;
 }
 
 /* The call to be simplified, or null. */
@@ -79,5 +70,5 @@ VECEXT_FUNCTION(vecext_inner_product_support)
 {
 	const FuncExpr *call = call_of(fcinfo);
 	const Oid op = call != nullptr ? operator_beside(call, kNegativeInnerProduct) : InvalidOid;
-	PG_RETURN_POINTER(OidIsValid(op) ? negative(call_operator(call, op)) : nullptr);
+	PG_RETURN_POINTER(OidIsValid(op) ? vecext::search::negative(call_operator(call, op)) : nullptr);
 }

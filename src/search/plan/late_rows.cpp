@@ -9,6 +9,7 @@ extern "C" {
 #include "optimizer/planner.h"
 }
 
+#include "search/plan/cutoff.h"
 #include "search/plan/query_level.h"
 #include "search/plan/reorder_path.h"
 #include "search/plan/rows_wanted.h"
@@ -110,6 +111,8 @@ bool would_lose_late_rows(const PlannerInfo *root)
 
 bool places_late_rows(PlannerInfo *root)
 {
+	if (cutoff_of(root) != nullptr)
+		return true;
 	if (!may_reject_rows(root))
 		return false;
 	ListCell *cell;
@@ -127,6 +130,8 @@ void *remote_search_mark(bool rejects_rows)
 
 void add_late_row_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output)
 {
+	if (cutoff_of(root) != nullptr)
+		return;
 	if (stage == UPPERREL_ORDERED)
 		prefer_sort_after_join(root, input, output);
 	if (stage != UPPERREL_FINAL || !may_reject_rows(root) || !has_path(root, is_ordered_search))

@@ -5,12 +5,16 @@
 
 extern "C" {
 #include "catalog/pg_type_d.h"
+#include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
+#include "optimizer/pathnode.h"
 #include "optimizer/paths.h"
+#include "optimizer/tlist.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
 }
 
+#include "search/plan/cutoff.h"
 #include "search/plan/rows_wanted.h"
 #include "search/run/reorder.h"
 
@@ -58,24 +62,32 @@ AttrNumber column_of_key(const PathKey *key, const List *columns)
 }
 
 /* A column that is left out makes groups seem fewer, so more rows are read. */
-void add_group_columns(const Query *query, const List *columns, ReorderPlan *plan)
+void add_group_columns(List *clauses, const List *columns, ReorderPlan *plan)
 {
-	List *clauses = query->distinctClause != NIL ? query->distinctClause : query->groupClause;
-	if (clauses == NIL)
-		return;
-	plan->group_columns = list_make1_int(plan->key);
-	plan->hash_functions = list_make1_oid(F_HASHFLOAT8);
 	ListCell *cell;
 	foreach (cell, columns) {
 		const auto *column = lfirst_node(TargetEntry, cell);
 		const SortGroupClause *clause = get_sortgroupref_clause_noerr(column->ressortgroupref, clauses);
 		Oid function = InvalidOid;
-		if (column->resno == plan->key || clause == nullptr || !clause->hashable ||
+		if (list_member_int(plan->group_columns, column->resno) || clause == nullptr || !clause->hashable ||
 			!get_op_hash_functions(clause->eqop, &function, nullptr))
 			continue;
 		plan->group_columns = lappend_int(plan->group_columns, column->resno);
 		plan->hash_functions = lappend_oid(plan->hash_functions, function);
 	}
+}
+
+Plan *plan_over(const List *inputs, const CustomPath *path, List *columns, const ReorderPlan &plan,
+				const CustomScanMethods *methods)
+{
+	CustomScan *scan = makeNode(CustomScan);
+	scan->scan.plan.targetlist = columns;
+	scan->scan.plan.lefttree = static_cast<Plan *>(linitial(inputs));
+	scan->custom_scan_tlist = static_cast<List *>(copyObjectImpl(columns));
+	scan->custom_exprs = static_cast<List *>(copyObjectImpl(path->custom_private));
+	scan->custom_private = encode_reorder(plan);
+	scan->methods = methods;
+	return &scan->scan.plan;
 }
 
 Plan *plan_reorder(PlannerInfo *root, RelOptInfo *, CustomPath *path, List *columns, List *, List *inputs)
@@ -89,32 +101,45 @@ Plan *plan_reorder(PlannerInfo *root, RelOptInfo *, CustomPath *path, List *colu
 		.keeps_all = root->parse->rowMarks != NIL,
 		.group_columns = NIL,
 		.hash_functions = NIL,
+		.distance = 0,
 	};
-	add_group_columns(root->parse, columns, &plan);
-	CustomScan *scan = makeNode(CustomScan);
-	scan->scan.plan.targetlist = columns;
-	scan->scan.plan.lefttree = static_cast<Plan *>(linitial(inputs));
-	scan->custom_scan_tlist = static_cast<List *>(copyObjectImpl(columns));
-	scan->custom_exprs = static_cast<List *>(copyObjectImpl(path->custom_private));
-	scan->custom_private = encode_reorder(plan);
-	scan->methods = &reorder_methods;
-	return &scan->scan.plan;
+	const Query *query = root->parse;
+	if (List *groups = query->distinctClause != NIL ? query->distinctClause : query->groupClause) {
+		plan.group_columns = list_make1_int(plan.key);
+		plan.hash_functions = list_make1_oid(F_HASHFLOAT8);
+		add_group_columns(groups, columns, &plan);
+	}
+	return plan_over(inputs, path, columns, plan, &reorder_methods);
+}
+
+Plan *plan_cutoff(PlannerInfo *root, RelOptInfo *, CustomPath *path, List *columns, List *, List *inputs)
+{
+	const Cutoff &cutoff = *cutoff_of(root);
+	ReorderPlan plan = {};
+	plan.distance = tlist_member(cutoff.distance, columns)->resno;
+	if (cutoff.key != nullptr)
+		plan.key = tlist_member(cutoff.key, columns)->resno;
+	plan.sort_operator = cutoff.sort_operator;
+	add_group_columns(cutoff.groups, columns, &plan);
+	plan.keeps_all = cutoff.groups != NIL && plan.group_columns == NIL;
+	return plan_over(inputs, path, columns, plan, &cutoff_methods);
 }
 
 const CustomPathMethods reorder_path_methods = {"Vector Reorder", plan_reorder, nullptr};
+const CustomPathMethods cutoff_path_methods = {"Vector Cutoff", plan_cutoff, nullptr};
 
 /* It costs what its input does: the paths above have their costs already. */
-Path *make_reorder_path(PlannerInfo *root, RelOptInfo *final_rel, Path *input)
+Path *path_over(PlannerInfo *root, RelOptInfo *upper_rel, Path *input, const CustomPathMethods *methods)
 {
 	CustomPath *custom = makeNode(CustomPath);
 	custom->path = *input;
 	custom->path.type = T_CustomPath;
 	custom->path.pathtype = T_CustomScan;
-	custom->path.parent = final_rel; /* a table would bring its conditions along */
+	custom->path.parent = upper_rel; /* a table would bring its conditions along */
 	custom->path.parallel_aware = false;
 	custom->custom_paths = list_make1(input);
 	custom->custom_private = counts_of_limit(root);
-	custom->methods = &reorder_path_methods;
+	custom->methods = methods;
 	return &custom->path;
 }
 
@@ -133,7 +158,7 @@ Path *with_reorder(PlannerInfo *root, RelOptInfo *final_rel, Path *path)
 	const List *order = (*place)->pathkeys;
 	if (!sorts_all && list_length(order) == 1 && linitial(order) == linitial(root->query_pathkeys) &&
 		!has_reorder(path))
-		*place = make_reorder_path(root, final_rel, *place);
+		*place = path_over(root, final_rel, *place, &reorder_path_methods);
 	return path;
 }
 
@@ -142,6 +167,22 @@ bool has_reorder(Path *path)
 	while (Path **input = input_of(path))
 		path = *input;
 	return IsA(path, CustomPath) && castNode(CustomPath, path)->methods == &reorder_path_methods;
+}
+
+Path *make_cutoff_path(PlannerInfo *root, RelOptInfo *upper_rel, Path *input, double share)
+{
+	const Cutoff &cutoff = *cutoff_of(root);
+	PathTarget *columns = copy_pathtarget(input->pathtarget);
+	add_new_column_to_pathtarget(columns, cutoff.distance);
+	if (cutoff.key != nullptr)
+		add_new_column_to_pathtarget(columns, cutoff.key);
+	input = &create_projection_path(root, input->parent, input, columns)->path;
+	Path *path = path_over(root, upper_rel, input, &cutoff_path_methods);
+	path->pathkeys = NIL; /* rows may be late */
+	path->parallel_safe &= is_parallel_safe(root, reinterpret_cast<Node *>(cutoff.counts));
+	path->rows = clamp_row_est(input->rows * share);
+	path->total_cost = input->startup_cost + (input->total_cost - input->startup_cost) * share;
+	return path;
 }
 
 } /* namespace vecext::search */

@@ -1,5 +1,5 @@
 /*
- * reorder_path.h: plans the node Vector Reorder (search/run/reorder.h).
+ * reorder_path.h: plans the nodes Vector Reorder and Vector Cutoff (search/run/reorder.h).
  */
 #pragma once
 
@@ -11,11 +11,14 @@ extern "C" {
 
 namespace vecext::search {
 
-/* Puts the node into a path of the final relation, below all nodes that count rows or rely on their order.
+/* Puts Vector Reorder into a path of the final relation, below all nodes that count rows or rely on their order.
  * A path that sorts all rows anyway stays as it is. Requires reads_first_rows(). */
 Path *with_reorder(PlannerInfo *root, RelOptInfo *final_rel, Path *path);
 
 /* Whether with_reorder() has put the node into a path. */
 bool has_reorder(Path *path);
+
+/* Vector Cutoff over rows in the order of cutoff_of(), of which `share` are likely to be read. It may add columns. */
+Path *make_cutoff_path(PlannerInfo *root, RelOptInfo *upper_rel, Path *input, double share);
 
 } /* namespace vecext::search */

@@ -13,20 +13,12 @@ extern "C" {
 #include "utils/fmgroids.h"
 }
 
+#include "search/plan/cutoff.h"
 #include "search/plan/query_level.h"
 
 namespace vecext::search {
 
 namespace {
-
-/* Whether the rows of this level are those that a LIMIT counts: neither gathered into
- * groups nor multiplied. */
-bool hands_rows_on(const PlannerInfo *root)
-{
-	const Query *query = root->parse;
-	return query->groupClause == NIL && query->groupingSets == NIL && query->distinctClause == NIL && !query->hasAggs &&
-		   !query->hasTargetSRFs && !root->hasHavingQual;
-}
 
 /* Whether a part of LIMIT may be evaluated once more. */
 bool can_be_asked(Node *limit)
@@ -161,6 +153,15 @@ void *rows_skipped_by(Node *offset)
 	return rows;
 }
 
+} /* namespace */
+
+bool hands_rows_on(const PlannerInfo *root)
+{
+	const Query *query = root->parse;
+	return query->groupClause == NIL && query->groupingSets == NIL && query->distinctClause == NIL && !query->hasAggs &&
+		   !query->hasTargetSRFs && !root->hasHavingQual;
+}
+
 bool is_rank(Node *expression)
 {
 	if (!IsA(expression, WindowFunc))
@@ -169,11 +170,17 @@ bool is_rank(Node *expression)
 	return function == F_ROW_NUMBER || function == F_RANK_ || function == F_DENSE_RANK_;
 }
 
-} /* namespace */
+List *limit_and_offset(const Query *query)
+{
+	if (!has_limit(query) || !can_be_asked(query->limitCount))
+		return NIL;
+	List *counts = list_make1(query->limitCount);
+	return query->limitOffset != nullptr ? lappend(counts, rows_skipped_by(query->limitOffset)) : counts;
+}
 
 bool reads_first_rows(PlannerInfo *root)
 {
-	return limiting_query(root) != nullptr;
+	return cutoff_of(root) != nullptr || limiting_query(root) != nullptr;
 }
 
 void order_by_window_of_rank(PlannerInfo *root)
@@ -207,6 +214,8 @@ double rows_read(const PlannerInfo *root)
 
 double rows_ahead(const PlannerInfo *root)
 {
+	if (const Cutoff *cutoff = cutoff_of(root))
+		return cutoff->key != nullptr ? 1 : 0;
 	const Query *query = root->parse;
 	const bool looks =
 		list_length(root->query_pathkeys) > 1 || query->limitOption == LIMIT_OPTION_WITH_TIES || query->hasWindowFuncs;
@@ -215,6 +224,8 @@ double rows_ahead(const PlannerInfo *root)
 
 List *late_limit(PlannerInfo *root)
 {
+	if (const Cutoff *cutoff = cutoff_of(root))
+		return cutoff->counts;
 	const Query *query = limiting_query(root);
 	if (query == nullptr)
 		return root->parse->limitCount != nullptr && !has_limit(root->parse) ? list_make1(root->parse->limitCount)
@@ -227,6 +238,8 @@ List *late_limit(PlannerInfo *root)
 
 List *counts_of_limit(PlannerInfo *root)
 {
+	if (const Cutoff *cutoff = cutoff_of(root))
+		return cutoff->counts;
 	for (List *counts = NIL;; root = root->parent_root) {
 		if (root->parse->limitOffset != nullptr)
 			counts = lappend(counts, rows_skipped_by(root->parse->limitOffset));

@@ -11,7 +11,16 @@
 
 namespace vecext::search {
 
-/* Whether a LIMIT, of this level or around it, ends the reading of rows in the order of
+/* Whether the rows of this level are those that a LIMIT counts: neither gathered into groups nor multiplied. */
+bool hands_rows_on(const PlannerInfo *root);
+
+/* Whether it is row_number(), rank() or dense_rank(). */
+bool is_rank(Node *expression);
+
+/* Those of one query. Empty if it has no LIMIT that may be evaluated once more. */
+List *limit_and_offset(const Query *query);
+
+/* Whether a LIMIT, of this level or around it, or a cutoff (cutoff.h) ends the reading of rows in the order of
  * query_pathkeys. A cursor is no such end: it may be read to its last row. */
 bool reads_first_rows(PlannerInfo *root);
 

@@ -55,29 +55,6 @@ bool match_usable_range(PlannerInfo *root, IndexOptInfo *index, Expr *condition,
 	return match_distance_range(root, index, condition, range) && (range->form.steps <= 1 || !is_exact_inverted(index));
 }
 
-/* Prefers a bound that is known to have the query of the order. */
-void add_range_of_order(PlannerInfo *root, SearchGoal *goal)
-{
-	const DistanceForm &order = goal->form;
-	ListCell *cell;
-	foreach (cell, order.index->rel->baserestrictinfo) {
-		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
-		DistanceRange range;
-		if (!match_usable_range(root, order.index, condition->clause, &range) ||
-			range.form.by_cosine != order.by_cosine)
-			continue;
-		const bool same = is_same_query(range.form.query, order.query);
-		if (!same && IsA(range.form.query, Const) && IsA(order.query, Const))
-			continue;
-		goal->ranged = true;
-		goal->range = range;
-		goal->condition = condition;
-		goal->two_queries = !same;
-		if (same)
-			return;
-	}
-}
-
 /* Without an order of ours the LIMIT may be another order's. */
 bool has_own_limit(const PlannerInfo *root, const SearchGoal &goal)
 {
@@ -150,7 +127,30 @@ List *usable_indexes(const RelOptInfo *rel, bool (*is_of_kind)(const IndexOptInf
 	return indexes;
 }
 
-bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal)
+/* Prefers a bound that is known to have the query of the order. */
+void add_range_of_order(PlannerInfo *root, SearchGoal *goal, const List *conditions)
+{
+	const DistanceForm &order = goal->form;
+	ListCell *cell;
+	foreach (cell, conditions) {
+		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
+		DistanceRange range;
+		if (!match_usable_range(root, order.index, condition->clause, &range) ||
+			range.form.by_cosine != order.by_cosine)
+			continue;
+		const bool same = is_same_query(range.form.query, order.query);
+		if (!same && IsA(range.form.query, Const) && IsA(order.query, Const))
+			continue;
+		goal->ranged = true;
+		goal->range = range;
+		goal->condition = condition;
+		goal->two_queries = !same;
+		if (same)
+			return;
+	}
+}
+
+bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal, const RelOptInfo *join)
 {
 	if (root->query_pathkeys == NIL)
 		return false;
@@ -159,12 +159,12 @@ bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal)
 		return false;
 	goal->nulls_first = key->pk_nulls_first;
 	goal->nan_first = !pg::sorts_ascending(key);
-	goal->ordered = pg::find_class_member(key->pk_eclass, index->rel, [&](Expr *expression) {
+	goal->ordered = pg::find_class_member(key->pk_eclass, join != nullptr ? join : index->rel, [&](Expr *expression) {
 		return match_distance_form(root, index, expression, &goal->form) &&
 			   (goal->form.scale > 0) == pg::sorts_ascending(key);
 	});
 	if (goal->ordered && !goal->form.examples)
-		add_range_of_order(root, goal);
+		add_range_of_order(root, goal, index->rel->baserestrictinfo);
 	return goal->ordered;
 }
 
@@ -177,10 +177,10 @@ bool match_range(PlannerInfo *root, IndexOptInfo *index, RestrictInfo *condition
 	return goal->ranged;
 }
 
-void add_overlap(PlannerInfo *root, SearchGoal *goal)
+void add_overlap(PlannerInfo *root, SearchGoal *goal, const List *joined)
 {
 	ListCell *cell;
-	foreach (cell, goal->form.index->rel->baserestrictinfo) {
+	foreach (cell, list_concat_copy(goal->form.index->rel->baserestrictinfo, joined)) {
 		RestrictInfo *condition = lfirst_node(RestrictInfo, cell);
 		Expr *operand = match_overlap(root, goal->form.index, condition->clause);
 		if (operand != nullptr && (goal->overlap == nullptr || is_same_query(operand, goal->form.query))) {

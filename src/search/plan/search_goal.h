@@ -48,6 +48,10 @@ inline bool is_approximate(const IndexOptInfo *index)
 {
 	return is_hnsw(index) || is_approximate_inverted(index);
 }
+inline bool is_searchable(const IndexOptInfo *index)
+{
+	return is_approximate(index) || is_exact_inverted(index);
+}
 
 /* For such a graph or lists: what the distance of a row of the table costs beyond what PostgreSQL counts. */
 Cost uncounted_distance_cost(PlannerInfo *root, const IndexOptInfo *index);
@@ -57,14 +61,17 @@ List *usable_indexes(const RelOptInfo *rel, bool (*is_of_kind)(const IndexOptInf
 
 /* ORDER BY a form of a distance that this index orders by, in the direction that makes
  * distances ascend. With it the bound on that distance, if the relation has one. Fills the
- * first two groups of members, but for `reach`. */
-bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal);
+ * first two groups of members, but for `reach`. The query may come from the other side of a `join`. */
+bool match_order(PlannerInfo *root, IndexOptInfo *index, SearchGoal *goal, const RelOptInfo *join = nullptr);
 
-/* The same for a condition that bounds a distance of this index, without an order. */
+/* Takes that bound from `conditions`, if they have one. */
+void add_range_of_order(PlannerInfo *root, SearchGoal *goal, const List *conditions);
+
+/* As match_order(), for a condition that bounds a distance of this index, without an order. */
 bool match_range(PlannerInfo *root, IndexOptInfo *index, RestrictInfo *condition, SearchGoal *goal);
 
-/* Sets `overlap` and its operand, if the relation has such a condition. */
-void add_overlap(PlannerInfo *root, SearchGoal *goal);
+/* Sets `overlap` and its operand, if such a condition is the relation's own or among `joined`. */
+void add_overlap(PlannerInfo *root, SearchGoal *goal, const List *joined = NIL);
 
 /* Rows that the search will be asked for, 0 when unknown. */
 double rows_of_goal(const PlannerInfo *root, const SearchGoal &goal);

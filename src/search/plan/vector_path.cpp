@@ -21,6 +21,7 @@ extern "C" {
 #include "search/plan/bitmap_path.h"
 #include "search/plan/condition_order.h"
 #include "search/plan/count_path.h"
+#include "search/plan/cutoff.h"
 #include "search/plan/id_conditions.h"
 #include "search/plan/join_keys.h"
 #include "search/plan/late_rows.h"
@@ -29,6 +30,7 @@ extern "C" {
 #include "search/plan/range_estimate.h"
 #include "search/plan/rows_wanted.h"
 #include "search/plan/shared_conditions.h"
+#include "search/plan/unfit_indexes.h"
 #include "search/plan/vector_cost.h"
 #include "search/plan/vector_plan.h"
 
@@ -77,6 +79,8 @@ Ordering ordering_of(PlannerInfo *root, const RelOptInfo *rel)
 	const bool forced = !enable_seqscan || !enable_sort;
 	if (forced && !enable_filtered_scan)
 		return Ordering::kForced; /* as pgvector plans it */
+	if (cutoff_of(root) != nullptr)
+		return Ordering::kNearest;
 	if (is_missed_by_joins(root, rel) || aggregates_all_rows(root))
 		return Ordering::kExact;
 	if (reads_first_rows(root))
@@ -292,6 +296,7 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 {
 	List *ranges = range_goals(root, indexes, searchable_conditions(root, rel));
 	const bool may_miss = ranges != NIL && may_miss_rows(root, rel);
+	const Cutoff *cutoff = cutoff_of(root);
 	const List *nearest = ordering == Ordering::kNearest ? orders : NIL;
 	if (may_miss || nearest != NIL)
 		estimate_ranges(root, rel, ranges, nearest);
@@ -305,6 +310,7 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 		goal->may_miss = may_miss;
 		const bool is_exact_if_forced = goal->ranged || is_approximate_inverted(goal->form.index);
 		goal->all_rows = ordering == Ordering::kExact || (ordering == Ordering::kForced && is_exact_if_forced);
+		goal->exact = cutoff != nullptr && cutoff->exact;
 		goal->outer = rel->lateral_relids;
 		if (is_worth_it(root, rel, *goal, ordering) || (goal->ranged && may_miss))
 			goals = lappend(goals, goal);
@@ -313,7 +319,8 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 		SearchGoal *goal = goal_at(cell);
 		const Relids joined = bms_difference(goal->condition->clause_relids, rel->relids);
 		goal->may_miss = may_miss;
-		goal->all_rows = (ordering != Ordering::kNearest && rows_wanted(root) <= 0) || !bms_is_empty(joined);
+		goal->all_rows =
+			(ordering != Ordering::kNearest && rows_wanted(root) <= 0) || !bms_is_empty(joined) || cutoff != nullptr;
 		goal->outer = bms_is_empty(joined) ? rel->lateral_relids : bms_union(joined, rel->lateral_relids);
 		if (may_miss && !ends_nearest(root, nearest, *goal))
 			goals = lappend(goals, goal);
@@ -409,6 +416,7 @@ void define_filtered_scan()
 	register_vector_scan();
 	RegisterCustomScanMethods(&count_scan_methods);
 	RegisterCustomScanMethods(&reorder_methods);
+	RegisterCustomScanMethods(&cutoff_methods);
 }
 
 void add_search_paths(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte)
@@ -419,10 +427,38 @@ void add_search_paths(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte)
 	add_id_paths(root, rel);
 	add_shared_paths(root, rel);
 	add_count_paths(root, rel);
+	if (!IS_OTHER_REL(rel) && may_search(root, rel))
+		seek_cutoff(root, rel);
+	note_unfit_index(root, rel);
 	if (const List *indexes = usable_indexes(rel, is_approximate))
 		add_graph_paths(root, rel, indexes);
 	if (const List *indexes = usable_indexes(rel, is_exact_inverted))
 		add_postings_paths(root, rel, indexes);
+}
+
+void prepare_partition(PlannerInfo *root, RelOptInfo *rel)
+{
+	if (IS_OTHER_REL(rel) && is_plain_table(rel, root->simple_rte_array[rel->relid]) && may_search(root, rel))
+		seek_cutoff(root, rel);
+}
+
+Path *exact_search_for(PlannerInfo *root, SearchGoal goal, Relids outer)
+{
+	RelOptInfo *rel = goal.form.index->rel;
+	if (!is_plain_table(rel, root->simple_rte_array[rel->relid]) || !may_search(root, rel))
+		return nullptr;
+	order_by_window_of_rank(root);
+	if (!reads_first_rows(root) || (cutoff_of(root) == nullptr && aggregates_all_rows(root)))
+		return nullptr;
+	goal.exact = true;
+	goal.reach = 1;
+	goal.outer = outer;
+	const List *joined = get_baserel_parampathinfo(root, rel, outer)->ppi_clauses;
+	if (!goal.form.examples)
+		add_range_of_order(root, &goal, joined);
+	if (is_exact_inverted(goal.form.index))
+		add_overlap(root, &goal, joined);
+	return static_cast<Path *>(linitial(paths_of(root, rel, append_goal(NIL, goal))));
 }
 
 } /* namespace vecext::search */

@@ -10,7 +10,7 @@
  */
 #pragma once
 
-#include "pg/compat.h"
+#include "search/plan/search_goal.h"
 
 namespace vecext::search {
 
@@ -19,5 +19,11 @@ void define_filtered_scan();
 
 /* Call it when the relation has PostgreSQL's own paths. */
 void add_search_paths(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte);
+
+/* Call it when a relation has its indexes. Partitions must know early which order is sought. */
+void prepare_partition(PlannerInfo *root, RelOptInfo *rel);
+
+/* An exact search in the order of `goal` for the current row of `outer`, or null if the statement allows none. */
+Path *exact_search_for(PlannerInfo *root, SearchGoal goal, Relids outer);
 
 } /* namespace vecext::search */

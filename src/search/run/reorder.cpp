@@ -2,6 +2,7 @@
  * reorder.cpp: see reorder.h.
  */
 #include <algorithm>
+#include <cmath>
 #include <limits>
 #include <utility>
 
@@ -35,6 +36,8 @@ struct ReorderState {
 	Tuplesortstate *first_rows;
 	Tuplestorestate *late_rows; /* null until there is one */
 	NullableDatum last_key;
+	double missing; /* rows or groups */
+	HTAB *groups;   /* the hashes of those that are counted; null until there is one */
 };
 static_assert(FLOAT8PASSBYVAL, "last_key outlives its row");
 
@@ -48,6 +51,7 @@ ReorderPlan decode_reorder(const List *encoded)
 		.keeps_all = lfourth_int(numbers) != 0,
 		.group_columns = static_cast<List *>(lsecond(encoded)),
 		.hash_functions = static_cast<List *>(lthird(encoded)),
+		.distance = static_cast<AttrNumber>(llast_int(numbers)),
 	};
 }
 
@@ -83,8 +87,12 @@ HTAB *create_group_hashes()
 }
 
 /* If two groups have one hash, a few more rows are read. */
-bool begins_group(const ReorderState &state, TupleTableSlot *row, HTAB *hashes)
+bool begins_group(ReorderState &state, TupleTableSlot *row)
 {
+	if (state.plan.group_columns == NIL)
+		return true;
+	if (state.groups == nullptr)
+		state.groups = create_group_hashes();
 	ExprContext *scratch = state.css.ss.ps.ps_ExprContext;
 	ResetExprContext(scratch);
 	MemoryContext caller = MemoryContextSwitchTo(scratch->ecxt_per_tuple_memory);
@@ -99,7 +107,7 @@ bool begins_group(const ReorderState &state, TupleTableSlot *row, HTAB *hashes)
 	}
 	MemoryContextSwitchTo(caller);
 	bool known = false;
-	hash_search(hashes, &hash, HASH_ENTER, &known);
+	hash_search(state.groups, &hash, HASH_ENTER, &known);
 	return !known;
 }
 
@@ -117,19 +125,17 @@ void sort_first_rows(ReorderState &state)
 	state.first_rows =
 		tuplesort_begin_heap(state.stored->tts_tupleDescriptor, 1, &state.plan.key, &state.plan.sort_operator,
 							 &collation, &state.plan.nulls_first, work_mem, nullptr, TUPLESORT_NONE);
-	HTAB *groups = state.plan.group_columns != NIL ? create_group_hashes() : nullptr;
-	double missing = rows_to_sort(state);
+	state.missing = rows_to_sort(state);
 	bool has_rows = false, was_late = false;
-	while (TupleTableSlot *row = missing > 0 || was_late ? next_input(state) : nullptr) {
+	while (TupleTableSlot *row = state.missing > 0 || was_late ? next_input(state) : nullptr) {
 		CHECK_FOR_INTERRUPTS();
 		was_late = std::exchange(has_rows, true) && is_late(state, row);
 		if (!was_late)
 			state.last_key.value = slot_getattr(row, state.plan.key, &state.last_key.isnull);
-		if (groups == nullptr || begins_group(state, row, groups))
-			missing--;
+		if (begins_group(state, row))
+			state.missing--;
 		tuplesort_puttupleslot(state.first_rows, row);
 	}
-	hash_destroy(groups);
 	tuplesort_performsort(state.first_rows);
 }
 
@@ -178,6 +184,50 @@ TupleTableSlot *exec_reorder(CustomScanState *node)
 	return result;
 }
 
+/* Whether a row comes after the stored one. */
+bool is_beyond(ReorderState &state, TupleTableSlot *row)
+{
+	if (TupIsNull(state.stored))
+		return true;
+	bool is_null = false;
+	const Datum key = slot_getattr(row, state.plan.key, &is_null);
+	const Datum last = slot_getattr(state.stored, state.plan.key, &is_null);
+	return ApplySortComparator(key, false, last, false, &state.order) > 0;
+}
+
+bool is_cut_off(ReorderState &state, TupleTableSlot *row)
+{
+	bool is_null = false;
+	const Datum distance = slot_getattr(row, state.plan.distance, &is_null);
+	if (is_null || std::isnan(DatumGetFloat8(distance))) {
+		/* The place of its group depends on whether that has any other row. */
+		if (state.missing > 0 && state.plan.group_columns != NIL)
+			state.missing = HUGE_VAL;
+		return state.missing <= 0;
+	}
+	if (state.missing <= 0)
+		return is_beyond(state, row);
+	if (!std::isinf(state.missing) && begins_group(state, row)) {
+		state.missing--;
+		if (state.plan.key != 0 && is_beyond(state, row))
+			ExecCopySlot(state.stored, row);
+	}
+	return false;
+}
+
+TupleTableSlot *exec_cutoff(CustomScanState *node)
+{
+	constexpr double kGroupsPerKilobyte = 32;
+	auto &state = *reinterpret_cast<ReorderState *>(node);
+	if (std::exchange(state.stage, ReorderStage::kPassing) == ReorderStage::kUnread) {
+		const double wanted = rows_to_sort(state);
+		state.missing = state.plan.keeps_all || wanted > work_mem * kGroupsPerKilobyte ? HUGE_VAL : wanted;
+	}
+	TupleTableSlot *row = state.missing > 0 || state.plan.key != 0 ? next_input(state) : nullptr;
+	state.input_ended = row == nullptr || is_cut_off(state, row);
+	return state.input_ended ? nullptr : ExecCopySlot(node->ss.ps.ps_ResultTupleSlot, row);
+}
+
 void begin_reorder(CustomScanState *node, EState *estate, int flags)
 {
 	auto &state = *reinterpret_cast<ReorderState *>(node);
@@ -188,7 +238,8 @@ void begin_reorder(CustomScanState *node, EState *estate, int flags)
 	state.stored = ExecInitExtraTupleSlot(estate, ExecGetResultType(outerPlanState(node)), &TTSOpsMinimalTuple);
 	state.order.ssup_cxt = CurrentMemoryContext;
 	state.order.ssup_nulls_first = state.plan.nulls_first;
-	PrepareSortSupportFromOrderingOp(state.plan.sort_operator, &state.order);
+	if (state.plan.key != 0)
+		PrepareSortSupportFromOrderingOp(state.plan.sort_operator, &state.order);
 }
 
 void forget_reordered(CustomScanState *node)
@@ -199,6 +250,7 @@ void forget_reordered(CustomScanState *node)
 		tuplesort_end(state.first_rows);
 	if (state.late_rows != nullptr)
 		tuplestore_end(state.late_rows);
+	hash_destroy(std::exchange(state.groups, nullptr));
 	state.first_rows = nullptr;
 	state.late_rows = nullptr;
 	state.stage = ReorderStage::kUnread;
@@ -218,31 +270,37 @@ void rescan_reorder(CustomScanState *node)
 		ExecReScan(outerPlanState(node));
 }
 
-constexpr CustomExecMethods kReorderExecution = [] {
+constexpr CustomExecMethods execution_by(const char *name, TupleTableSlot *(*exec)(CustomScanState *))
+{
 	CustomExecMethods methods = {};
-	methods.CustomName = "Vector Reorder";
+	methods.CustomName = name;
 	methods.BeginCustomScan = begin_reorder;
-	methods.ExecCustomScan = exec_reorder;
+	methods.ExecCustomScan = exec;
 	methods.EndCustomScan = end_reorder;
 	methods.ReScanCustomScan = rescan_reorder;
 	return methods;
-}();
+}
 
-Node *create_reorder(CustomScan *)
+constexpr CustomExecMethods kReorderExecution = execution_by("Vector Reorder", exec_reorder);
+constexpr CustomExecMethods kCutoffExecution = execution_by("Vector Cutoff", exec_cutoff);
+
+Node *create_reorder(CustomScan *plan)
 {
 	auto *state = static_cast<ReorderState *>(palloc0(sizeof(ReorderState)));
 	NodeSetTag(state, T_CustomScanState);
-	state->css.methods = &kReorderExecution;
+	state->css.methods = plan->methods == &cutoff_methods ? &kCutoffExecution : &kReorderExecution;
 	return reinterpret_cast<Node *>(state);
 }
 
 } /* namespace */
 
 const CustomScanMethods reorder_methods = {kReorderExecution.CustomName, create_reorder};
+const CustomScanMethods cutoff_methods = {kCutoffExecution.CustomName, create_reorder};
 
 List *encode_reorder(const ReorderPlan &plan)
 {
-	List *numbers = list_make4_int(plan.key, static_cast<int>(plan.sort_operator), plan.nulls_first, plan.keeps_all);
+	List *numbers =
+		list_make5_int(plan.key, static_cast<int>(plan.sort_operator), plan.nulls_first, plan.keeps_all, plan.distance);
 	return list_make3(numbers, plan.group_columns, plan.hash_functions);
 }
 
