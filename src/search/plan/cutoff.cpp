@@ -378,7 +378,7 @@ void use_cutoff(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, R
 	const double wanted = root->limit_tuples > 0 ? root->limit_tuples : kUsualCount;
 	const double share = wanted / std::max(input->rows, wanted);
 	Path *ordered = get_cheapest_fractional_path_for_pathkeys(input->pathlist, root->query_pathkeys, nullptr, share);
-	if (ordered == nullptr)
+	if (ordered == nullptr || (stage == UPPERREL_WINDOW && !IsA(linitial(output->pathlist), WindowAggPath)))
 		return;
 	output->pathlist = list_make1(stage_over(root, *cutoff, output, make_cutoff_path(root, output, ordered, share)));
 	output->partial_pathlist = NIL;

@@ -4,6 +4,7 @@
  * PostgreSQL keeps FROM to_textquery(...) AS words as a join, and no scan is ordered by another relation's
  * column. It does put the value of FROM (SELECT to_textquery(...)) wherever that is used. So the first form becomes
  * the second. The functions remember their result for the statement, so the repeated calls are cheap.
+ * SQL functions are inlined later, so one_row_joins.h serves those.
  */
 #pragma once
 

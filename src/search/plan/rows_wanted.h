@@ -20,12 +20,12 @@ bool is_rank(Node *expression);
 /* Those of one query. Empty if it has no LIMIT that may be evaluated once more. */
 List *limit_and_offset(const Query *query);
 
-/* Whether a LIMIT, of this level or around it, or a cutoff (cutoff.h) ends the reading of rows in the order of
- * query_pathkeys. A cursor is no such end: it may be read to its last row. */
+/* Whether a LIMIT, of this level or around it, or a cutoff (cutoff.h) ends the reading of rows in the
+ * order of query_pathkeys. A cursor is no such end: it may be read to its last row. */
 bool reads_first_rows(PlannerInfo *root);
 
 /* That LIMIT and its OFFSET, where they are known only when the plan is run (LIMIT $1 of a
- * prepared statement), or the LIMIT ALL of this level; else empty. */
+ * prepared statement), or the LIMIT ALL of this level; else empty. For a cutoff, its counts. */
 List *late_limit(PlannerInfo *root);
 
 /* Expressions whose sum is the number of rows that this LIMIT and the OFFSETs up to it take. One is NULL if
