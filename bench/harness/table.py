@@ -64,10 +64,14 @@ class Table:
             for value in values:
                 copy.write(struct.pack(">h3i", 2, 4, self.rows, len(value)) + value)
                 self.rows += 1
-                # libpq moves its whole backlog for each piece that it sends.
-                while self.rows % 64 == 0 and self.connection.pgconn.flush():
-                    select.select([], [self.connection], [])
+                if self.rows % 64 == 0:
+                    self.flush()
             copy.write(b"\xff\xff")
+
+    def flush(self) -> None:
+        """Call it during a COPY: libpq moves its whole backlog for each piece that it sends."""
+        while self.connection.pgconn.flush():
+            select.select([], [self.connection], [])
 
     def index(self, definition: str) -> float:
         """Replaces the index, and returns the CPU seconds of its build."""

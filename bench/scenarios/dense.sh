@@ -84,6 +84,25 @@ scenario_statements() {
 	SEED=$SEED PGDATABASE=bench_vecext PYTHONPATH=test/compare/postgres python bench/statements/measure.py
 }
 
+## regret-SET        drawn statements of applications on 30,000 rows, each beside its cheapest rewrite or setting
+##                     CASES is a count, or numbers such as 3,20-25; ONLY is a regular expression for their descriptions
+##                     BEFORE_BIN and pgvector are further rivals
+## regret-text384    the same on real embeddings
+## regret-pooled768  the same on hard ones
+scenario_regret() {
+	if [[ $SET = c* ]]; then install_requirements bench/harness; else install_requirements bench/dense; fi
+	SEED=1 use_set "$SET" 30000 # SEED draws other statements for the same rows
+	SEED=1 make_vectors
+	local buffers=${SHARED_BUFFERS:-$(($(memory_mb) / 4))MB} earlier_address=
+	stop_servers
+	SHARED_BUFFERS=$buffers stock_settings=yes start_server
+	[ -z "$BEFORE_BIN" ] || SHARED_BUFFERS=$buffers stock_settings=yes start_earlier_server
+	python bench/regret/measure.py --base "$BASE" --queries "$QUERY_FILE" --rows "$ROWS" --seed "$SEED" --cases "$CASES" \
+		--only "$ONLY" --rounds "$ROUNDS" --report "$RESULTS/regret-$SET.jsonl" --before "$earlier_address" \
+		--pgvector "$(! has_pgvector || connection_of pgvector)"
+	stop_servers
+}
+
 measure_dense() { # SCRIPT OPTION...
 	install_requirements bench/dense
 	make_vectors
