@@ -12,6 +12,7 @@ from bench.regret.database import Database
 from bench.regret.oracle import Rows
 
 ROWS_PER_MS = 1500  # roughly what a scan measures and sorts
+ROWS_PER_STATEMENT = 300  # stands for parsing, planning and the protocol
 
 # An entry of an index costs far less than a row or a buffer. Catalogs have the low oids.
 ROWS_AND_BUFFERS = """SELECT sum(pg_stat_get_xact_blocks_fetched(oid) + pg_stat_get_xact_tuples_fetched(oid)
@@ -65,7 +66,7 @@ def count_statement(database: Database, text: str, _to_beat: float) -> tuple[Row
         work = float(database.value(ROWS_AND_BUFFERS) - start)
     for label, weight in PLAN_COUNTERS.items():
         work += weight * sum(map(int, re.findall(rf"{label}: (\d+)", plan)))
-    return rows, max(work, 1)
+    return rows, ROWS_PER_STATEMENT + work
 
 
 class Meter(NamedTuple):
