@@ -54,7 +54,17 @@ SELECT * FROM outcome(format('payload_test(payload, ''o'', ''nested'', %L)', :'i
 SELECT * FROM outcome('NOT ' || :'condition');
 SELECT * FROM outcome(:'condition' || ' OR id = 5');
 
--- so does a generic plan, for the fields that the schema names and demands
+-- in a small table they serve as ordinary ones, because a lookup for each slot would cost more than a scan
+CREATE TABLE few (LIKE products);
+INSERT INTO few SELECT * FROM products WHERE id <= 2000;
+CREATE INDEX ON few USING gin (payload payload_keyword_ops (path = 'o[].c', nested = 'o'));
+CREATE INDEX ON few USING gin (payload payload_integer_ops (path = 'o[].p', nested = 'o'));
+VACUUM ANALYZE few;
+SELECT count(*) BETWEEN 1 AND 2 AS few_lookups FROM nodes_of('SELECT id FROM few WHERE ' || :'condition') AS node WHERE node ~ 'Bitmap Index';
+SELECT ARRAY(SELECT id FROM few WHERE :condition ORDER BY id) = ARRAY(SELECT id FROM unindexed WHERE id <= 2000 AND :condition ORDER BY id) AS same;
+DROP TABLE few;
+
+-- a generic plan looks into slots too, for the fields that the schema names and demands
 SET plan_cache_mode = force_generic_plan;
 PREPARE offers (jsonb) AS SELECT count(*) FROM products WHERE payload_test(payload, 'o', 'nested', $1,
 	'{"o[].c": "keyword", "o[].p": "integer", "o[].w": {"type": "float", "nested": "o", "demanded": false}}');

@@ -11,8 +11,10 @@ extern "C" {
 #include "nodes/makefuncs.h"
 #include "nodes/supportnodes.h"
 #include "optimizer/clauses.h"
+#include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "parser/parsetree.h"
+#include "storage/bufmgr.h"
 #include "utils/builtins.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
@@ -119,6 +121,17 @@ struct IndexedFields {
 	}
 };
 
+/* Slots multiply the lookups. In a small table they cost more than the rows that they rule out, and the planner would
+ * rather scan it. The size of a parent says nothing about its children. */
+bool is_worth_slots(Relation table, int fields)
+{
+	constexpr double kPagesPerLookup = 8;
+	if (!enable_seqscan || table->rd_rel->relhassubclass || !RELKIND_HAS_STORAGE(table->rd_rel->relkind))
+		return true;
+	return RelationGetNumberOfBlocks(table) * seq_page_cost >
+		   kPagesPerLookup * random_page_cost * filter::kElementSlots * fields;
+}
+
 IndexedFields indexed_fields(PlannerInfo *root, const Var *payload, const KnownQuery &query,
 							 const filter::PayloadPath &elements)
 {
@@ -131,9 +144,11 @@ IndexedFields indexed_fields(PlannerInfo *root, const Var *payload, const KnownQ
 		fields.add_index(index, payload->varattno, query, elements);
 		index_close(index, NoLock);
 	}
-	table_close(table, NoLock);
 	fields.ordinary = list_truncate(list_difference(fields.ordinary, fields.nested), kMostSpreadFields);
 	fields.nested = list_truncate(fields.nested, kMostSpreadFields);
+	if (!is_worth_slots(table, list_length(fields.nested)))
+		fields = {list_concat(fields.ordinary, fields.nested), NIL};
+	table_close(table, NoLock);
 	return fields;
 }
 

@@ -5,7 +5,7 @@
  *
  *   payload_recheck(payload, q) AND payload_lookup(payload, q, 'o[].a', -1) AND ...
  *
- * with a lookup for each indexed field. Where two or more indexes are nested ones, their
+ * with a lookup for each indexed field. Where two or more indexes are nested ones and the table is not small, their
  * lookups are ANDed slot by slot (vecext/filter/field_index.h), and the slots are ORed.
  *
  * payload_recheck() is ~@ without an index. payload_lookup() is always true, and only gives
