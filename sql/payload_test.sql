@@ -66,6 +66,11 @@ INSERT INTO tests (path, test, value, condition, field_schema) VALUES
 	('list', 'nested', '{"must_not": {"key": "k", "match": {"value": 3}}}', '{"nested": {"key": "list", "filter": {"must_not": {"key": "k", "match": {"value": 3}}}}}', '{"list[].k": "integer"}'),
 	('list', 'nested', '{"must": {"key": "k", "match": {"value": 3}}}', '{"nested": {"key": "list", "filter": {"must": {"key": "k", "match": {"value": 3}}}}}', NULL),
 	('"city"', 'match_keyword', '"c7"', '{"key": "\"city\"", "match": {"value": "c7"}}', NULL);
+-- a whole filter gets the index of its path if the schema declares that field, and loses no row to a wrong one
+INSERT INTO tests (path, test, value, condition, field_schema)
+SELECT path, 'filter', value, value, field_schema::jsonb
+FROM CAST('{"should": [{"key": "stars", "range": {"lt": 2}}, {"key": "stars", "range": {"gt": 11, "lt": 14}}]}' AS jsonb) AS value,
+	(VALUES ('stars', '{"stars": "integer", "city": "keyword"}'), ('stars', NULL), ('city', '{"city": "keyword"}')) AS t (path, field_schema);
 
 -- of each test as a prepared statement with a generic plan: the index, and whether
 -- the rows are those of the same condition in a filter, with and without index
@@ -121,6 +126,8 @@ SELECT payload_test_query('a', 'range', '{"gt": 1}', NULL), payload_test_query('
 SELECT payload_test_query('"a b".c', 'text', '"x"', '{"\"a b\".c": "text"}'), payload_test_query('a', 'text', NULL, NULL) IS NULL;
 
 -- refused, with the place within the condition and the rule
+SELECT payload_test('{}', 'a', 'filter', '1');
+SELECT payload_test('{}', 'a.', 'filter', '{}');
 SELECT payload_test('{}', 'a', 'equals', '1');
 SELECT payload_test('{}', 'a', 'match_keyword', '1');
 SELECT payload_test('{}', 'a', 'match_integer', '1.5');

@@ -10,6 +10,7 @@
 #include <map>
 #include <set>
 #include <type_traits>
+#include <utility>
 
 #include "model/json_writer.h"
 #include "model/stored_json.h"
@@ -17,6 +18,7 @@
 #include "postgres/own_names.h"
 #include "shard/attached/column_filter.h"
 #include "shard/attached/table.h"
+#include "shard/sql/joined_lists.h"
 #include "vecext/filter/field_value.h"
 
 namespace vecext::shard {
@@ -288,16 +290,27 @@ bool looks_up(model::PayloadFieldType type, const std::string &test)
 	return std::ranges::any_of(lookups, [&](const auto &known) { return known.first == type && known.second == test; });
 }
 
-/* The field schema of a nested condition. Its filter is a parameter, so the schema tells a
- * generic plan which indexes narrow it down. */
-class NestedFields {
+/* The indexed fields of a condition that is sent as a parameter. A generic plan must be told which of them narrow it
+ * down. */
+class ConditionFields {
 public:
-	NestedFields(const ShardSchema &schema, const model::NestedCondition &nested) : schema_(schema)
+	ConditionFields(const ShardSchema &schema, const model::Condition &condition) : schema_(schema)
 	{
-		add(nested, {"", true});
+		add_all({&condition, 1}, {"", true});
 	}
 
-	/* Empty if no index matters. */
+	/* The one field whose index would serve the condition, and can serve many such alternatives in one lookup, which a
+	 * text index cannot. "" if it names no indexed field. */
+	std::optional<std::string> sole_index() const
+	{
+		if (fields_.empty())
+			return "";
+		const auto &[path, field] = *fields_.begin();
+		const bool serves = fields_.size() == 1 && field.narrows && field.index->type != model::PayloadFieldType::kText;
+		return serves ? std::optional(path) : std::nullopt;
+	}
+
+	/* The field schema of a nested condition. Empty if no index matters. */
 	std::string json() const
 	{
 		JsonWriter object = json_object();
@@ -340,7 +353,7 @@ private:
 			add_all(filter->min_should->conditions, {scope.above, false});
 	}
 
-	void add_all(const std::vector<model::Condition> &conditions, const Scope &scope)
+	void add_all(std::span<const model::Condition> conditions, const Scope &scope)
 	{
 		for (const model::Condition &condition : conditions)
 			std::visit([&](const auto &kind) { this->add(kind, scope); }, condition);
@@ -537,16 +550,97 @@ public:
 		std::vector<std::string> clauses;
 		for (const model::Condition &condition : filter.must)
 			clauses.push_back(this->condition(condition));
-		for (const model::Condition &condition : filter.must_not)
-			clauses.push_back("NOT " + never_null(this->condition(condition)));
+		for (const std::string &refused : alternatives(filter.must_not))
+			clauses.push_back("NOT " + never_null(refused));
 		if (!filter.should.empty())
-			clauses.push_back(join(all(filter.should), " OR "));
+			clauses.push_back(join(alternatives(filter.should), " OR "));
 		if (filter.min_should)
 			clauses.push_back(at_least(*filter.min_should));
 		return clauses.empty() ? "true" : join(clauses, " AND ");
 	}
 
 private:
+	struct Source {
+		std::string json, path;
+	};
+
+	/* GIN looks at all keys of a lookup for each row, so a bundle has an upper limit. */
+	static constexpr size_t kSmallestBundle = 16, kLargestBundle = 256;
+
+	/* The test `filter` came with the same version of the extension as this function. */
+	static bool can_bundle(size_t conditions)
+	{
+		return conditions >= kSmallestBundle &&
+			   postgres::has_own("payload_first_by_point_id(regclass, jsonb, bigint, point_id, name)");
+	}
+
+	/* Terms to be ORed. Many conditions for the same index, or for none, are bundled into one call. The planner would
+	 * take long over their single calls, add up their estimates, and scan the table. */
+	std::vector<std::string> alternatives(const std::vector<model::Condition> &conditions)
+	{
+		if (!can_bundle(conditions.size()))
+			return all(conditions);
+		std::vector<std::string> terms;
+		std::map<std::string, model::Filter> bundles;
+		for (const model::Condition &condition : conditions) {
+			const std::optional<std::string> path = bundle_for(condition);
+			if (!path) {
+				terms.push_back(this->condition(condition));
+				continue;
+			}
+			model::Filter &bundle = bundles[*path];
+			bundle.should.push_back(condition);
+			if (bundle.should.size() == kLargestBundle)
+				terms.push_back(bundle_sql(*path, std::exchange(bundle, {})));
+		}
+		for (auto &[path, bundle] : bundles)
+			if (!bundle.should.empty())
+				terms.push_back(bundle_sql(path, std::move(bundle)));
+		return terms;
+	}
+
+	/* The field that names the condition's bundle. In an attached table, a bundle has the tests of one key inside a
+	 * jsonb column. */
+	std::optional<std::string> bundle_for(const model::Condition &condition) const
+	{
+		std::optional<std::string> path = ConditionFields(schema_, condition).sole_index();
+		if (!path || !QueryFields(schema_).add({{}, {condition}, {}, {}}, {}))
+			return std::nullopt;
+		const auto &table = schema_.shape.attached;
+		if (!table)
+			return path;
+		const auto *field = std::get_if<model::FieldCondition>(&condition);
+		if (!field || field->values_count || field->is_empty.has_value() || field->is_null.has_value() ||
+			table->is_id(field->key) || is_whole_column(field->key))
+			return std::nullopt;
+		return field->key;
+	}
+
+	std::string bundle_sql(const std::string &path, model::Filter bundle)
+	{
+		QueryFields fields(schema_);
+		if (bundle.should.size() < kSmallestBundle || !fields.add(bundle, {}))
+			return join(all(bundle.should), " OR ");
+		if (path.empty())
+			return without_index(bundle, fields);
+		const Source source = source_of(path, "filter");
+		if (source.path != path)
+			for (model::Condition &condition : bundle.should)
+				std::get<model::FieldCondition>(condition).key = source.path;
+		return leaf(source, "filter", parameters_->add_jsonb(filter_json(bundle)),
+					test_schema(schema_.payload_index(path), source.path, "filter"));
+	}
+
+	/* The planner would expect 1 % of the rows to pass the bare call. Of coalesce() it expects a half. */
+	std::string without_index(const model::Filter &filter, const QueryFields &fields)
+	{
+		return "coalesce(" +
+			   postgres::own_call(
+				   "payload_match(jsonb, jsonb, jsonb)",
+				   {"t.payload", parameters_->add_jsonb(filter_json(filter)), postgres::json_literal(fields.json())}) +
+			   ", false)";
+	}
+
 	std::vector<std::string> all(const std::vector<model::Condition> &conditions)
 	{
 		std::vector<std::string> rendered;
@@ -575,17 +669,42 @@ private:
 	{
 		if (min_should.min_count == 0 || min_should.min_count > min_should.conditions.size())
 			return min_should.min_count == 0 ? "true" : "false";
-		const std::vector<std::string> conditions = all(min_should.conditions);
-		if (min_should.min_count == 1 || min_should.min_count == conditions.size())
-			return join(conditions, min_should.min_count == 1 ? " OR " : " AND ");
+		if (min_should.min_count == 1)
+			return join(alternatives(min_should.conditions), " OR ");
+		if (min_should.min_count == min_should.conditions.size())
+			return join(all(min_should.conditions), " AND ");
+		if (!schema_.shape.attached && can_bundle(min_should.conditions.size())) {
+			const model::Filter whole{{}, {}, {}, min_should};
+			if (QueryFields fields(schema_); fields.add(whole, {}))
+				return without_index(whole, fields);
+		}
 		std::vector<std::string> counted;
-		for (const std::string &condition : conditions)
+		for (const std::string &condition : all(min_should.conditions))
 			counted.push_back("(" + never_null(condition) + ")::int");
 		const std::string sum = join(counted, " + ");
 		return "(" + sum + " >= " + parameters_->add_integer(signed_count(min_should.min_count)) + ")";
 	}
 
+	bool is_whole_column(const std::string &path) const
+	{
+		const FieldPlace place = schema_.shape.attached ? schema_.shape.attached->place_of(path) : FieldPlace();
+		return place.column && place.rest.empty();
+	}
+
 	std::string condition(const model::Condition &condition)
+	{
+		const std::vector<model::Condition> pieces = pieces_of_long_list(condition);
+		const std::string indexed = pieces.empty() ? "" : ConditionFields(schema_, pieces[0]).sole_index().value_or("");
+		if (indexed.empty() || is_whole_column(indexed))
+			return in_one_piece(condition);
+		std::vector<std::string> terms;
+		terms.reserve(pieces.size());
+		for (const model::Condition &piece : pieces)
+			terms.push_back(in_one_piece(piece));
+		return join(terms, " OR ");
+	}
+
+	std::string in_one_piece(const model::Condition &condition)
 	{
 		return std::visit([this](const auto &kind) { return render_with_id(kind); }, condition);
 	}
@@ -625,10 +744,6 @@ private:
 				return "(" + *plain + ")";
 		return as_json();
 	}
-
-	struct Source {
-		std::string json, path;
-	};
 
 	/* An index on a jsonb column serves only a test of that very column. The column may be NULL or no object, so the
 	 * test must be one that fails without a value. */
@@ -710,7 +825,8 @@ private:
 		constexpr size_t kLongFilter = 8192;
 		const std::string json = filter_json(*nested.filter), value = parameters_->add_jsonb(json);
 		return leaf(source_of(nested.key, "nested"), "nested",
-					json.size() > kLongFilter ? "(SELECT " + value + ")" : value, NestedFields(schema_, nested).json());
+					json.size() > kLongFilter ? "(SELECT " + value + ")" : value,
+					ConditionFields(schema_, nested).json());
 	}
 
 	const ShardSchema &schema_;
@@ -738,10 +854,12 @@ std::string filter_json(const model::Filter &filter)
 
 std::optional<PayloadQuery> payload_query(const model::Filter &filter, const ShardSchema &schema)
 {
+	const std::optional<model::Filter> joined = with_joined_lists(filter);
+	const model::Filter &sent = joined ? *joined : filter;
 	QueryFields fields(schema);
-	if (!fields.add(filter, {}))
+	if (!fields.add(sent, {}))
 		return std::nullopt;
-	return PayloadQuery{"[" + filter_json(filter) + "," + fields.json() + "]", std::move(fields.excluded)};
+	return PayloadQuery{"[" + filter_json(sent) + "," + fields.json() + "]", std::move(fields.excluded)};
 }
 
 SplitFilter split_off_wide_conditions(const model::Filter &filter)
@@ -792,7 +910,8 @@ std::map<std::string, std::string> partial_indexes(const model::Filter &filter, 
 
 std::string filter_sql(const model::Filter &filter, const ShardSchema &schema, postgres::Parameters *parameters)
 {
-	return Renderer(schema, parameters).filter(filter);
+	const std::optional<model::Filter> joined = with_joined_lists(filter);
+	return Renderer(schema, parameters).filter(joined ? *joined : filter);
 }
 
 } /* namespace vecext::shard */

@@ -58,6 +58,7 @@ constexpr LeafTest kTests[] = {
 	{"field_is_empty", R"({"key": @, "is_empty": $})", "", TestKind::kNever, ""},
 	{"field_is_null", R"({"key": @, "is_null": $})", "", TestKind::kNever, ""},
 	{"nested", R"({"nested": {"key": @, "filter": $}})", "", TestKind::kNever, ""},
+	{"filter", R"({"must": [$]})", "", TestKind::kNever, ""},
 };
 
 Result<const LeafTest *> find_test(std::string_view name)
@@ -144,15 +145,22 @@ Result<const Condition *> compile(const LeafTest &test, const Leaf &leaf, const 
 	return condition;
 }
 
-/* What a nested filter asks for is not known, but for the fields that the schema
- * names. */
-bool is_named_below(const FieldIndex &index, const PayloadPath &nested, const FieldSchema &schema)
+/* What a filter asks for is not known, but for the fields that the schema names. */
+bool is_demanded(const FieldIndex &index, const FieldSchema &schema)
 {
-	return is_below(index.path, nested) &&
-		   std::any_of(schema.fields, schema.fields + schema.size, [&](const SchemaField &field) {
-			   return field.demanded && field.type == index.type && field.path == index.path &&
-					  (field.type != FieldType::kText || *field.text == *index.text);
-		   });
+	return std::any_of(schema.fields, schema.fields + schema.size, [&](const SchemaField &field) {
+		return field.demanded && field.type == index.type && field.path == index.path &&
+			   (field.type != FieldType::kText || *field.text == *index.text);
+	});
+}
+
+/* Of a whole filter, only the field whose index it wants is known. */
+Result<bool> is_named_index(const FieldIndex &index, std::string_view path, const FieldSchema &schema, Arena arena)
+{
+	const Result<PayloadPath> steps = parse_path(path, arena);
+	if (!steps.is_ok())
+		return steps.status();
+	return index.path == steps.value() && is_demanded(index, schema);
 }
 
 } /* namespace */
@@ -162,6 +170,9 @@ Result<const Condition *> compile_leaf(const Leaf &leaf, const FieldSchema &sche
 	const auto test = find_test(leaf.test);
 	if (!test.is_ok())
 		return test.status();
+	if (leaf.test == "filter") /* its JSON lacks the path */
+		if (const auto path = parse_path(leaf.path, arena); !path.is_ok())
+			return path.status();
 	return compile(*test.value(), leaf, schema, arena);
 }
 
@@ -171,6 +182,8 @@ Result<bool> serves_leaf(const FieldIndex &index, std::string_view path, std::st
 	const auto test = find_test(test_name);
 	if (!test.is_ok())
 		return test.status();
+	if (test_name == "filter")
+		return is_named_index(index, path, schema, arena);
 	const bool nested = test_name == "nested";
 	if (!nested && test.value()->sample.empty())
 		return false;
@@ -179,7 +192,7 @@ Result<bool> serves_leaf(const FieldIndex &index, std::string_view path, std::st
 	if (!condition.is_ok())
 		return condition.status();
 	if (nested)
-		return is_named_below(index, condition.value()->path, schema);
+		return is_below(index.path, condition.value()->path) && is_demanded(index, schema);
 	return plan_lookup(index, *condition.value(), arena).possible;
 }
 

@@ -4,6 +4,7 @@ import json
 import math
 import os
 import random
+from collections import Counter
 
 import pytest
 import tap
@@ -85,6 +86,43 @@ def filters(draw):
         yield {"min_should": {"conditions": draw.sample(conditions, 12), "min_count": 2}}
 
 
+def check_long_lists(api, draw, conditions):
+    """A long list gives what follows from its single conditions. It repeats a few, or all points would pass."""
+
+    def passing(where):
+        return set(api.ids(filter=where, with_payload=False))
+
+    singles = [(condition, passing({"must": [condition]})) for condition in conditions]
+    drawn = draw.choices(singles, k=draw.choices([12, 60, 300], [3, 6, 1])[0])
+    listed, hits = [condition for condition, _ in drawn], Counter(i for _, ids in drawn for i in ids)
+    some, none, least = set(hits), passing({}) - set(hits), draw.randint(2, len(listed) // 2)
+    forms = [
+        ({"should": listed}, some),
+        ({"should": [{draw.choice(["must", "should"]): [one]} for one in listed]}, some),
+        ({"must_not": listed}, none),
+        ({"must": [{"must_not": [one]} for one in listed]}, none),
+        ({"must_not": [{"must_not": listed}]}, some),
+        ({"min_should": {"conditions": listed, "min_count": 1}}, some),
+        ({"min_should": {"conditions": listed, "min_count": least}}, {i for i in hits if hits[i] >= least}),
+    ]
+    for where, wanted in draw.sample(forms, 3):
+        same(passing(where), wanted, where)
+        by_sql = where | {"must": [*where.get("must", []), {"has_id": list(range(80))}]}  # no direct read of indexes
+        same(passing(by_sql), wanted, by_sql)
+
+
+def kindred_conditions(draw):
+    for path in PATHS:
+        tests = [{"key": path} | test for _ in range(2) for test in field_tests(draw)]
+        yield draw.sample([test for test in tests if test.get("match", {}).keys() & {"value", "any"}], 8)
+        yield draw.sample([test for test in tests if "range" in test], 2) + draw.sample(tests, 1)
+    inner = [equal("k", "a"), equal("k", "B"), equal("n", 5), {"should": [equal("k", word) for word in WORDS]}]
+    for path in ("o", "doc.o", "doc"):
+        yield [{"nested": {"key": path, "filter": one}} for one in inner]
+    yield [{"has_id": draw.sample(range(99), 3)} for _ in range(5)]
+    yield [{"must": [equal("word", word), equal("k", "a")]} for word in WORDS]
+
+
 def test_filters_orders_and_facets_give_the_points_of_a_collection(node, sql):
     draw = random.Random(os.environ.get("SEED", "1"))
     if not sql.has_icu():
@@ -112,6 +150,19 @@ def test_filters_orders_and_facets_give_the_points_of_a_collection(node, sql):
     for route, request in requests:
         same(api(f"/points/{route}", request), twin(f"/points/{route}", request), request)
     same([point["id"] for point in api("/points/query", {"query": [-9, 1], "limit": 2})["points"]], [1, 2])
+
+
+def test_long_lists_give_the_points_of_their_single_conditions(node, sql):
+    draw = random.Random(os.environ.get("SEED", "1"))
+    if not sql.has_icu():
+        pytest.skip("this PostgreSQL has no ICU")
+    for conditions in kindred_conditions(draw):
+        for name in ("mixed", "mixed twin"):
+            check_long_lists(Api(node, name), draw, conditions)
+    twin = Api(node, "mixed twin")
+    for key, values in (("word", WORDS[:3]), ("large", INTEGERS[3:]), ("other", [UUIDS[0].upper(), UUIDS[1], "a"])):
+        lists = ({"key": key, "match": {"any": sorted(values * times)}} for times in (1, 700))
+        same(*(twin.ids(filter={"should": [one, {"has_id": []}]}) for one in lists), key)
 
 
 def is_close(one, other):

@@ -3,7 +3,10 @@
 # A read touches about as many buffers at ten times the points.
 # One collection grows, so plans that were made for few points are tested too.
 
+import json
+import math
 import random
+import re
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import quote
@@ -257,3 +260,120 @@ def test_a_count_that_waits_for_a_lock_reads_the_new_table(node):
         wait_until(lambda: node.psql(f"{locks} mode = 'AccessExclusiveLock'") == "t", "the lock")
         same(node.post(f"{C}/points/count", count)["count"], 7)
         done.result()
+
+
+GOODS = 6000
+GOODS_INDEXES = {"maker": "integer", "name": "keyword", "o[].k": "integer"}
+
+
+def good(i):
+    fields = {"maker": i, "name": f"n{i}", "o": [{"k": i}], "doc": i // 50, "user": "ann" if i % 20 else "bob"}
+    return {"id": i, "vector": [math.sin(i), i / 10], "payload": fields | {"agent": "chat"}}
+
+
+def collect_goods(node, path):
+    by_graph = {"optimizers_config": {"indexing_threshold": 1}, "hnsw_config": {"full_scan_threshold": 10}}
+    node.put(path, {"vectors": {"size": 2, "distance": "Euclid"}} | by_graph)
+    node.put(f"{path}/points?wait=true", {"points": [good(i) for i in range(GOODS)]})
+    for name, kind in GOODS_INDEXES.items():
+        node.put(f"{path}/index?wait=true", {"field_name": name, "field_schema": kind})
+    wait_until(lambda: node.get(path)["indexed_vectors_count"] >= GOODS, "the index")
+
+
+def attach_goods(node, path):
+    """`name` and `doc` are columns, and the other keys are in `rest`."""
+    node.psql(f"""CREATE TABLE public.attached AS
+        SELECT i AS id, ARRAY[sin(i), i / 10.0]::vector(2) AS v, 'n' || i AS name, i / 50 AS doc,
+            jsonb_build_object('maker', i, 'o', jsonb_build_array(jsonb_build_object('k', i)), 'agent', 'chat',
+                'user', CASE i % 20 WHEN 0 THEN 'bob' ELSE 'ann' END) AS rest
+        FROM generate_series(0, {GOODS - 1}) i;
+        ALTER TABLE attached ADD PRIMARY KEY (id); CREATE INDEX ON attached (name);
+        CREATE INDEX ON attached USING gin (rest payload_integer_ops (path = 'maker'));
+        CREATE INDEX ON attached USING gin (rest payload_integer_ops (path = 'o[].k'));
+        CREATE INDEX ON attached USING hnsw (v vector_l2_ops); ANALYZE attached; GRANT SELECT ON attached TO qdrant_api;
+        SELECT qdrant_admin.attach_table('attached', payload_column => 'rest')""")
+    wait_until(lambda: node.get(f"{path}/exists")["exists"], "the attachment")
+
+
+@pytest.fixture(scope="session", params=["collection", "attached"])
+def goods(node, request):
+    path = f"/collections/{request.param}"
+    (attach_goods if request.param == "attached" else collect_goods)(node, path)
+    return path
+
+
+def objects_in(tree):
+    if isinstance(tree, dict):
+        yield tree
+    if isinstance(tree, dict | list):
+        for part in tree.values() if isinstance(tree, dict) else tree:
+            yield from objects_in(part)
+
+
+def inspected_search(node, path, where):
+    """The ids of the ten points nearest to the origin, and the nodes of the plan that found them."""
+    answer = node.post(f"{path}/inspect/query", {"query": [0, 0], "filter": where})
+    plan = [part for part in objects_in(answer["spans"]) if "Node Type" in part]
+    assert plan, answer
+    return [point["id"] for point in answer["points"]], plan
+
+
+def nearest_goods(ids, count=10):
+    return sorted(ids, key=lambda i: math.hypot(*good(i)["vector"]))[:count]
+
+
+def equals(key, value):
+    return {"key": key, "match": {"value": value}}
+
+
+def nested(where):
+    return {"nested": {"key": "o", "filter": where}}
+
+
+LISTS = {
+    "integers": lambda ids: [equals("maker", i) for i in ids],
+    "keywords": lambda ids: [equals("name", f"n{i}") for i in ids],
+    "ids": lambda ids: [{"has_id": [i]} for i in ids],
+    "inner lists": lambda ids: [{"should": [equals("maker", i), equals("name", f"n{i}")]} for i in ids],
+    "nested conditions": lambda ids: [nested({"must": [equals("k", i)]}) for i in ids],
+    "values inside nested": lambda ids: [nested({"should": [equals("k", i) for i in ids]})],
+    "ranges": lambda ids: [{"key": "maker", "range": {"gte": i, "lt": i + 1}} for i in ids],
+}
+
+
+@pytest.mark.parametrize("kind", LISTS)
+def test_a_list_of_5000_conditions_becomes_a_few_tests(node, goods, kind):
+    for clause, ids in (("should", range(3, 10003, 2)), ("must_not", range(5, 50005, 10))):
+        where = {clause: LISTS[kind](ids)}
+        passing = [i for i in range(GOODS) if (i in ids) == (clause == "should")]
+        found, plan = inspected_search(node, goods, where)
+        same(found, nearest_goods(passing))
+        parameters = set(re.findall(r"\$\d+", json.dumps(plan)))
+        assert 0 < len(parameters) <= 40, f"{clause} has {len(parameters)} parameters"
+        if clause == "should":
+            same(node.post(f"{goods}/points/count", {"filter": where})["count"], len(passing))
+
+
+def rows_read(plan):
+    scans = [part for part in plan if "Relation Name" in part]
+    counters = ("Actual Rows", "Rows Removed by Filter", "Rows Removed by Index Recheck")
+    return sum(max(scan.get("Rows Checked", 0), sum(scan.get(name, 0) for name in counters)) for scan in scans)
+
+
+@pytest.mark.parametrize("kind", LISTS)
+def test_a_long_list_with_few_matches_uses_its_index(node, goods, kind):
+    found, plan = inspected_search(node, goods, {"should": LISTS[kind](range(GOODS - 20, GOODS + 480))})
+    same(found, nearest_goods(range(GOODS - 20, GOODS)))
+    assert 0 < rows_read(plan) < GOODS / 4, plan
+
+
+def test_nested_indexes_serve_a_small_collection(node):
+    path, lots = "/collections/offers", random.Random(1)
+    node.put(path, {"vectors": {"size": 2, "distance": "Euclid"}})
+    for name in ("o[].a", "o[].b"):
+        node.put(f"{path}/index?wait=true", {"field_name": name, "field_schema": {"type": "integer", "nested": "o"}})
+    offers = [[{"a": lots.randrange(50), "b": lots.randrange(50)} for _ in range(8)] for _ in range(2000)]
+    node.put(f"{path}/points?wait=true", {"points": [good(i) | {"payload": {"o": o}} for i, o in enumerate(offers)]})
+    found, plan = inspected_search(node, path, {"must": [nested({"must": [equals("a", 7), equals("b", 9)]})]})
+    same(found, nearest_goods(i for i, o in enumerate(offers) if {"a": 7, "b": 9} in o))
+    assert 0 < rows_read(plan) < 500, plan

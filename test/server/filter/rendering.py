@@ -74,6 +74,9 @@ class Rendering:
         for name in ('is_empty', 'is_null'):
             if name in condition:
                 return self.test(condition[name]['key'], name, True)
+        if self.schema and len(self.parameters) % 2:  # any declared field may lend its index to a whole filter
+            text = json.dumps(condition)
+            return self.test(max(self.schema, key=lambda path: json.dumps(path) in text), 'filter', condition, self.schema)
         return self.filter(condition)
 
     def filter(self, filter_):
