@@ -377,3 +377,21 @@ def test_nested_indexes_serve_a_small_collection(node):
     found, plan = inspected_search(node, path, {"must": [nested({"must": [equals("a", 7), equals("b", 9)]})]})
     same(found, nearest_goods(i for i, o in enumerate(offers) if {"a": 7, "b": 9} in o))
     assert 0 < rows_read(plan) < 500, plan
+
+
+SEEN = nearest_goods(range(GOODS), 100)
+WIDE_FILTERS = {
+    "without the 30 nearest ids": ({"must_not": [{"has_id": SEEN[:30]}]}, lambda i: i not in SEEN[:30]),
+    "without the 100 nearest ids": ({"must_not": [{"has_id": SEEN}]}, lambda i: i not in SEEN),
+    "without the nearest document": ({"must_not": [equals("doc", 0)]}, lambda i: i >= 50),
+    "two keys without an index": ({"must": [equals("user", "ann"), equals("agent", "chat")]}, lambda i: i % 20),
+}
+
+
+@pytest.mark.parametrize("kind", WIDE_FILTERS)
+def test_a_filter_that_most_points_pass_scans_no_table(node, goods, kind):
+    where, passes = WIDE_FILTERS[kind]
+    found, plan = inspected_search(node, goods, where)
+    same(found, nearest_goods(filter(passes, range(GOODS))))
+    assert 0 < rows_read(plan) < GOODS / 4, f"{rows_read(plan)} rows were read: {plan}"
+    assert "exact over table" not in json.dumps(plan), plan
