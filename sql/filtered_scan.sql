@@ -69,7 +69,9 @@ BEGIN
 END $$;
 SELECT explained($$SELECT id FROM items WHERE kind = 7 ORDER BY v <-> '[7,7,1]' LIMIT 3$$, 'text');
 SELECT explained($$SELECT id FROM items ORDER BY v <-> '[7,7,1]' LIMIT 3$$, 'text');
+SET vecext.filter_strategy = 'table'; -- the counts of a walk vary
 SELECT explained($$SELECT id FROM items WHERE v <-> '[7,7,1]' < 0.5$$, 'text');
+RESET vecext.filter_strategy;
 SELECT key, value FROM (SELECT string_agg(line, '')::json #> '{0,Plan,Plans,0}' AS node
 	FROM explained($$SELECT id FROM items WHERE kind = 7 ORDER BY v <-> '[7,7,1]' LIMIT 3$$, 'json') line) plan, json_each_text(node)
 	WHERE key ~ '^(Custom|Index$|Order|Strategy|ef|Rows|Nodes|Distances|Pending|Searches)';

@@ -26,7 +26,8 @@ SELECT condition, listed.* FROM unnest(ARRAY['key = 5', 'key = 0', 'key BETWEEN 
 	'key = -1', 'key = (SELECT 7)', 'key = (SELECT NULL::int)']) AS condition, read_listed(condition) AS listed;
 -- Far more rows match than the planner expects, and than the list may hold.
 SET work_mem = '64kB';
-SELECT * FROM read_listed('key = (SELECT 0)');
+-- The scan begins again for a TIDBitmap, and EXPLAIN shows the mean of both runs.
+SELECT matches, members, as_sorted FROM read_listed('key = (SELECT 0)');
 RESET work_mem;
 -- Each row of a join has its own key.
 SELECT wanted, ARRAY(SELECT id FROM listed WHERE key = wanted ORDER BY v <-> '[3000.25]' LIMIT 3) AS nearest

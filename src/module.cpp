@@ -48,6 +48,7 @@ extern "C" {
 #include "search/plan/late_rows.h"
 #include "search/plan/list_lookups.h"
 #include "search/plan/named_queries.h"
+#include "search/plan/no_sort.h"
 #include "search/plan/one_row_joins.h"
 #include "search/plan/range_estimate.h"
 #include "search/plan/unfit_indexes.h"
@@ -146,6 +147,7 @@ void on_join_pathlist(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, Re
 		earlier_hooks.join_pathlist(root, join, outer, inner, type, extra);
 	if (type == JOIN_INNER)
 		search::add_one_row_join(root, join, outer, inner, extra);
+	search::keep_order_of_search(root, join);
 }
 
 void on_upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output, void *extra)
@@ -153,7 +155,7 @@ void on_upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *inpu
 	if (earlier_hooks.upper_paths)
 		earlier_hooks.upper_paths(root, stage, input, output, extra);
 	search::use_cutoff(root, stage, input, output);
-	search::add_late_row_sorts(root, stage, input, output);
+	search::add_late_row_sorts(root, stage, output);
 }
 
 void on_explain(Query *query, int options, IntoClause *into, ExplainState *es, const char *text,

@@ -28,6 +28,7 @@ struct SearchStats {
 	uint64 distances;     /* distances that were computed from vectors */
 	uint64 rescored;      /* rows that were found by codes and then measured */
 	uint64 pending_rows;
+	uint64 bitmap_lookups;
 	uint64 rows_checked, rows_rejected; /* by the filter */
 };
 
@@ -58,16 +59,16 @@ struct BatchEnd {
 
 /* What a source has met that tests the filter itself. */
 struct Effort {
-	uint64 met;    /* entries */
-	uint32 found;  /* rows that passed */
-	uint32 within; /* entries within the range of the search */
-	uint64 dead;   /* entries without a visible row, which tell nothing about the filter */
+	uint32 found = 0;           /* rows that passed */
+	uint64 rejected = 0;        /* rows that it has not given because they failed */
+	uint64 uncounted_nodes = 0; /* that it has not added to SearchStats yet */
 };
 
-/* A caller can stop between any two batches. A source whose batch has no bounded cost asks this on the way. */
+/* A caller can stop between any two batches. A source whose batch has no bounded cost asks this on the way. The
+ * call may run any code, as Table::test() does, and Table::may_pass() may rule out more rows afterwards. */
 class Budget {
 public:
-	virtual bool is_spent(const Effort &effort) const = 0;
+	virtual bool is_spent(const Effort &effort) = 0;
 
 protected:
 	~Budget() = default;

@@ -28,6 +28,14 @@ public:
 	Snapshot snapshot = nullptr;           /* an MVCC one: VACUUM may reuse the place of a row that was found */
 	MemoryContext value_context = nullptr; /* for what is made of a value; see value_of() */
 	NullOrder order = {};
+	double row_bytes = kInfinity; /* the table's size for each row, without TOAST */
+
+	/* Whether values of this size probably lie in TOAST. */
+	bool is_toasted(double value_bytes) const
+	{
+		constexpr double kToastFrom = 2000;
+		return value_bytes > std::fmin(row_bytes, kToastFrom);
+	}
 
 	/* False if a bitmap rules the row out. It reads no page and runs no code of a user. */
 	virtual bool may_pass(const ItemPointerData & /*tid*/) const { return true; }

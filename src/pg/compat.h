@@ -293,7 +293,7 @@ inline void require_privilege([[maybe_unused]] Query *query, RangeTblEntry *tabl
 inline void share_privileges([[maybe_unused]] const Query *from, [[maybe_unused]] Query *to)
 {
 #if PG_VERSION_NUM >= 160000
-	to->rteperminfos = from->rteperminfos;
+	to->rteperminfos = list_copy(from->rteperminfos);
 #endif
 }
 

@@ -28,11 +28,15 @@ ALTER TABLE parts ATTACH PARTITION parts_1 FOR VALUES WITH (MODULUS 2, REMAINDER
 INSERT INTO lists TABLE odd;
 INSERT INTO parts TABLE odd;
 INSERT INTO copied TABLE clean;
+-- Vectors that differ by less than their index stores.
+CREATE TABLE rounded (LIKE clean INCLUDING ALL);
+INSERT INTO rounded SELECT id, doc, kind, ARRAY[3 + id / 4096.0, 200 + kind % 2, 0, 3 + id % 7 / 4096.0] FROM clean;
 SET client_min_messages = warning;
+CREATE INDEX ON rounded USING hnsw (v vector_ip_ops) WITH (exact = float16);
 SELECT format('CREATE INDEX %1$s_%2$s ON %1$s USING %3$s (v vector_%2$s_ops)', name, metric, CASE name WHEN 'lists' THEN 'inverted' ELSE 'hnsw' END)
 FROM unnest('{clean, odd, lists, copied, parts}'::text[]) name, unnest('{l2, ip, cosine}'::text[]) metric \gexec
 SELECT count(hnsw_prewarm(name)) FROM unnest('{copied_l2, copied_ip, copied_cosine}'::regclass[]) name \gset
-ANALYZE doc, clean, odd, lists, copied, parts;
+ANALYZE doc, clean, odd, lists, copied, parts, rounded;
 CREATE VIEW united AS SELECT * FROM clean UNION ALL SELECT id + 1000, doc, kind, v FROM odd;
 
 CREATE ROLE cutoff_reader;
@@ -51,6 +55,7 @@ CREATE TABLE shape (name, statement) AS VALUES
 	('distinct', 'SELECT * FROM (SELECT DISTINCT c.doc k, {S} s FROM {ROWS}) b ORDER BY s {WAY} {END}'),
 	('row number', 'SELECT * FROM (SELECT id k, row_number() OVER (ORDER BY {S} {WAY}, id) s FROM {ROWS}) b WHERE s <= {N}'),
 	('rank', 'SELECT * FROM (SELECT id k, {RANK}() OVER (ORDER BY {S} {WAY}) s FROM {ROWS}) b WHERE {N} > s'),
+	('outer filter', 'SELECT 0 k, s FROM (SELECT id k, {D} s FROM {ROWS} ORDER BY s OFFSET 0) b WHERE k % 7 = 0 LIMIT {N}'),
 	('score', 'SELECT id k, ({S})::real s FROM {ROWS} ORDER BY s {WAY} {END}');
 
 CREATE FUNCTION any_statement(statement text) RETURNS text LANGUAGE plpgsql AS $$
@@ -67,13 +72,13 @@ BEGIN
 		['N', any_of('1', '5', '5', '20', '120', '$1', '$1', '(SELECT 6)', 'x.doc')],
 		['HAVING', any_of('', '', '', 'HAVING min({D}) < 1.2', 'HAVING min({D}) > 0.1', 'HAVING count(*) > 3')],
 		['WHERE', any_of('', '', '', 'WHERE s < 1.2', 'WHERE s > 0.1', 'WHERE k % 2 = 0')],
-		['PICK', any_of('{D}', '{D}', 's {WAY}', '{D} NULLS FIRST', '1 - {D} DESC', '{D} DESC')],
+		['PICK', any_of('{D}', '{D}', 's {WAY}', '{D} NULLS FIRST', '1 - {D} DESC', '{D} DESC', 'floor({D} / 3)', 'round({D})')],
 		['BEST', CASE WHEN falls = (random() < 0.9) THEN 'max' ELSE 'min' END],
 		['WAY', CASE WHEN falls = (random() < 0.9) THEN 'DESC' ELSE 'ASC' END || any_of('', '', ' NULLS FIRST', ' NULLS LAST')],
 		['RANK', any_of('rank', 'dense_rank')],
 		['OF_MIN', replace(score, '@', 'min({D})')],
 		['S', replace(score, '@', '{D}')],
-		['ROWS', any_of('clean', 'odd', 'lists', 'copied', 'parts', 'united') || ' c'
+		['ROWS', any_of('clean', 'odd', 'lists', 'copied', 'parts', 'united', 'rounded') || ' c'
 			|| any_of('', '', '', ' JOIN doc o ON o.doc = c.doc AND team < 3', ' LEFT JOIN doc o ON o.doc = c.doc',
 				' JOIN doc o ON team = kind AND o.doc < 20', ' RIGHT JOIN doc o ON o.doc = c.doc')
 			|| CASE query WHEN 'one.centre' THEN format(', (SELECT * FROM doc %s) one',
@@ -104,8 +109,9 @@ END $$;
 CREATE TABLE drawn AS SELECT name, any_statement(statement) AS statement,
 	format('(%s, %L)', any_of('0', '3', '9', 'NULL'), any_of(any_vector()::text, any_vector()::text, '[0,0,0,0]', NULL)) AS arguments,
 	format('SET ROLE %s; SET plan_cache_mode = %s; SET enable_seqscan = %s; SET %s', any_of('NONE', 'cutoff_reader'),
-		any_of('auto', 'force_generic_plan'), any_of('on', 'off'),
-		any_of('work_mem = 64', 'hnsw.ef_search = 1', 'enable_partitionwise_aggregate = on', 'enable_hashagg = off')) AS settings
+		any_of('auto', 'force_generic_plan'), any_of('on', CASE name WHEN 'outer filter' THEN 'on' ELSE 'off' END),
+		any_of('work_mem = 64', 'hnsw.ef_search = 1', 'hnsw.rescore = off', 'hnsw.iterative_scan = relaxed_order',
+			'enable_partitionwise_aggregate = on', 'enable_hashagg = off')) AS settings
 FROM shape, generate_series(1, 80);
 CREATE TABLE outcome AS SELECT drawn.*, ours.*, theirs.result AS expected
 FROM drawn, run(statement, arguments, settings) ours,
@@ -113,7 +119,8 @@ FROM drawn, run(statement, arguments, settings) ours,
 
 SELECT is_empty(format('SELECT settings, statement, arguments, coalesce(result, plan), expected FROM outcome
 	WHERE name = %L AND (result = expected) IS NOT TRUE LIMIT 2', name), name || ' gives the rows of a sort') FROM shape;
-SELECT cmp_ok(count(*) FILTER (WHERE plan ~ 'Vector Cutoff'), '>=', 10::bigint, name || ' is often cut off') FROM outcome GROUP BY name;
+SELECT cmp_ok(count(*) FILTER (WHERE plan ~ CASE name WHEN 'outer filter' THEN 'Vector Search' ELSE 'Vector Cutoff' END),
+	'>=', 10::bigint, name || ' is often cut off') FROM outcome GROUP BY name;
 
 DROP OWNED BY cutoff_reader;
 DROP ROLE cutoff_reader;

@@ -138,7 +138,7 @@ SELECT throws_ok($$SELECT id FROM item ORDER BY v <=> '[1,2]' LIMIT 1$$, '22000'
 SELECT is(scan_of(filled(format('SELECT id FROM item %s ORDER BY v <=> %%1$L LIMIT 10', clause)))->>'Strategy', strategy, name)
 FROM (VALUES ('', 'lists', 'a plain search scans lists'),
 	('WHERE tag < 900', 'lists, filter evaluated on rows met', 'a wide filter needs no bitmap'),
-	('WHERE tag < 100', 'lists, steered by bitmap', 'a narrow one has one'),
+	('WHERE tag < 180', 'lists, steered by bitmap', 'a narrow one has one'),
 	('WHERE tag = 3', 'exact over bitmap', 'few matches are measured'),
 	('WHERE tag + 0 = 3', 'lists, filter evaluated on rows met; exact over table', 'a scan gives up if nearly no row passes')
 ) t(clause, strategy, name);

@@ -283,16 +283,17 @@ INSERT INTO team SELECT doc, 'd' || doc, CASE WHEN doc % 5 = 0 THEN 1 + doc / 5 
 CREATE INDEX ON team (reader);
 ANALYZE team;
 GRANT ALL ON team TO pg_monitor;
-SET enable_sort = off; -- so few short vectors would be sorted
+SET enable_sort = off; -- a join without keys would sort so few short vectors
 CREATE FUNCTION joined(clauses text) RETURNS text RETURN format('SELECT id FROM note %s ORDER BY v <-> q() LIMIT 10', clauses);
 SELECT is_right(joined(clauses), 1, 'Vector Search[^\n]*rows=10\M.*Filter: [^\n]*= ANY', clauses) FROM unnest(ARRAY[
 	'JOIN team USING (doc) WHERE reader = me()',
 	'JOIN team USING (doc) WHERE reader = me() AND team.doc <> (SELECT 0)',
 	'JOIN team USING (label) WHERE reader = me()',
+	'JOIN team USING (doc) WHERE team.label IN (SELECT label FROM access WHERE reader = 200)',
 	'WHERE doc IN (SELECT doc FROM team WHERE reader = me())',
 	'WHERE EXISTS (SELECT FROM team WHERE team.doc = note.doc AND reader = me())']) clauses;
 SELECT is_right(joined(clauses), 1, '^(?!.*= ANY).*Vector Search', clauses) FROM unnest(ARRAY[
-	'JOIN team USING (doc) WHERE reader = 0',
+	'JOIN team USING (doc)',
 	'JOIN team USING (doc) WHERE reader = me() AND reader > (random() - 2)::int',
 	'LEFT JOIN access a ON a.doc = note.doc AND reader = 200',
 	'WHERE NOT EXISTS (SELECT FROM team WHERE team.doc = note.doc AND reader = me())']) clauses;

@@ -48,8 +48,8 @@ BEGIN
 		format(form, condition) statement;
 	RETURN NEXT cmp_ok(work(format(replace(pairs, '< 2', '< 0.1'), 'b.id BETWEEN a.id + 1 AND a.id + 20'), 'Rows Checked'), '<=', 200,
 		method || ' reads a window by its B-tree');
-	RETURN NEXT cmp_ok(work(format(replace(pairs, '< 2', '< 0.1'), 'b.id BETWEEN a.id AND a.id + 14000'), 'Actual Loops', 'spot_pkey'),
-		'<=', 2, method || ' makes the bitmap of a wide window only for the first row');
+	RETURN NEXT cmp_ok(work(format(replace(pairs, '< 2', '< 0.1'), 'b.id BETWEEN a.id AND a.id + 14000'), 'Actual Rows', 'spot_pkey'),
+		'<=', 2800, method || ' lists little of a wide window');
 	-- Lists measure all rows of so tight a cluster, even for the first one.
 	RETURN QUERY SELECT cmp_ok(work(format(probe, 'a.id <> b.id'), 'Rows Matched'), '<', 800, 'a graph ends an EXISTS early')
 	WHERE method = 'hnsw';
@@ -57,7 +57,8 @@ BEGIN
 		method || ' leaves a middling bound to a narrow join');
 	RETURN NEXT cmp_ok(work(format(nearest, 14000), 'Rows Checked'), '<', 14000, method || ' searches a wide window of each outer row');
 	RETURN NEXT isnt(work(format(nearest, '14000 AND topic < 50'), 'Searches'), NULL, method || ' does so beside a mild filter');
-	RETURN NEXT is(work(format(nearest, '14000 AND topic = 50'), 'Searches'), NULL, method || ' sorts beside a selective one');
+	RETURN NEXT cmp_ok(work(format(nearest, '14000 AND topic = 50'), 'Rows Checked'), '<', 2 * 140000,
+		method || ' reads about the window beside a selective one');
 	SET LOCAL hnsw.debug_build_copy = on;
 	PERFORM result(format(nearest, 14000));
 	RETURN NEXT cmp_ok(work(format(nearest, misjudged), 'Shared Hit Blocks'), '<', 15000, method || ' learns that a filter keeps few rows');
@@ -108,6 +109,9 @@ SET plan_cache_mode = force_generic_plan;
 PREPARE ranked (int, int) AS SELECT id FROM note WHERE id BETWEEN $1 AND $2 ORDER BY body <#> to_textquery('w3 w11', 'near') LIMIT 10;
 SELECT cmp_ok(work('EXECUTE ranked (1, 39000)', 'Actual Rows', 'note_pkey'), '<', 4000, 'a text search gives up the bitmap of a wide window');
 SELECT is(work('EXECUTE ranked (1, 50)', 'Rows in Bitmap'), 50, 'and uses that of a narrow one');
+INSERT INTO note VALUES (0, 'w3 rare');
+SELECT is(work($$SELECT id FROM note WHERE body @@ to_textquery('rare', 'near') AND body @@ to_textquery('w3 w11', 'near')
+	ORDER BY body <#> to_textquery('w3 w11', 'near') LIMIT 10$$, 'Rows in Bitmap'), 1, 'a second @@ gives a bitmap');
 
 DROP OWNED BY spot_reader;
 DROP ROLE spot_reader;

@@ -87,6 +87,23 @@ SELECT doesnt_match(scan_of(search('WHERE id / 10 % 10 <> 0', q))->>'Strategy', 
 FROM query WHERE topic = 8;
 COMMIT;
 
+-- The topics overlap, so a walk soon has ten rows of other topics. But few edges lead to the nearest of them.
+CREATE TABLE mixed AS SELECT i AS id,
+	ARRAY(SELECT 0.2 * sin((i % 20 + 1) * j * j) + random() FROM generate_series(1, 128) j)::vector(128) AS v
+FROM generate_series(1, 12000) i;
+CREATE INDEX ON mixed USING hnsw (v vector_l2_ops);
+ANALYZE mixed;
+RESET hnsw.debug_lean_copy;
+CREATE FUNCTION finds_far_matches(graph text) RETURNS text BEGIN ATOMIC
+	SELECT cmp_ok(sum((SELECT count(*) FROM unnest(exact_ids(statement)) id JOIN ids(statement) AS found (id) USING (id)))::int,
+		'>=', 190, graph || ': matches outside of the topic of the query are found')
+	FROM mixed, format('SELECT id FROM mixed WHERE id %% 2 <> 0 ORDER BY v <-> %L LIMIT 10', v) statement WHERE id % 2 = 0 AND id <= 40;
+END;
+SELECT finds_far_matches('copy');
+SET hnsw.use_copy = off;
+SELECT finds_far_matches('pages');
+RESET hnsw.use_copy;
+
 CREATE TABLE fresh (LIKE note) WITH (autovacuum_enabled = off);
 CREATE INDEX fresh_v ON fresh USING hnsw (v vector_cosine_ops);
 INSERT INTO fresh TABLE note LIMIT 400;

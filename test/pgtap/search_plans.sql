@@ -24,22 +24,67 @@ BEGIN
 	RETURN jsonb_path_query_first(plan, 'strict $.** ? (@."Custom Plan Provider" == "Vector Search")');
 END $$;
 
-SELECT is(search_of('SELECT c.id FROM chunk c ' || format(form, teams) || ' ORDER BY v <=> q() LIMIT 5') IS NOT NULL, searches,
-	format(form, teams))
-FROM (VALUES ('team = 3', false), ('team < 50', true)) AS t (teams, searches), unnest(ARRAY[
+SELECT is((search_of('SELECT c.id FROM chunk c ' || format(form, teams) || ' ORDER BY v <=> q() LIMIT 5')->'Actual Rows')::int, 5,
+	'the search gives only rows that join: ' || format(form, teams))
+FROM unnest(ARRAY['team = 3', 'team < 50', $$team::text LIKE '3%'$$, 'team IN (SELECT id FROM document WHERE team = 7)']) teams, unnest(ARRAY[
 	'JOIN document d ON d.id = document WHERE %s',
 	'JOIN document d ON d.id = document WHERE %s AND v <=> q() < 1.5',
 	'WHERE document IN (SELECT id FROM document WHERE %s)',
 	'WHERE EXISTS (SELECT FROM document d WHERE d.id = c.document AND %s)']) form;
 
-SELECT is(search_of('SELECT c.id FROM chunk c JOIN document d ON d.id = document WHERE team < 3 ORDER BY v <=> q() LIMIT (SELECT 50)'),
-	NULL, 'a narrow join is sorted also under an unknown LIMIT');
+SELECT is(search_of('SELECT c.id FROM chunk c JOIN document d ON d.id + 0 = document WHERE team < 3 ORDER BY v <=> q() LIMIT (SELECT 50)'),
+	NULL, 'a narrow join without keys is sorted, also under an unknown LIMIT');
 
 SET plan_cache_mode = force_generic_plan;
 SET hnsw.debug_build_copy = on;
 PREPARE by_ids (int[]) AS SELECT id FROM chunk WHERE id = ANY ($1) ORDER BY v <=> q() LIMIT 5;
 SELECT cmp_ok((search_of(format('EXECUTE by_ids (%L)', ARRAY(SELECT generate_series(1, 300))))->>'Distances Computed')::int, '<', 100,
 	'a list of ids is not sorted');
+
+SELECT cmp_ok((search_of(format(form, condition))->'Rows Checked')::int, '<', 800, format(form, left(condition, 60)))
+FROM unnest(ARRAY[
+	$$payload->>'tag' LIKE 't%' AND length(payload->>'plain') = 1 AND jsonb_typeof(payload->'n') = 'number'$$,
+	format('id <> ALL (%L)', ARRAY(SELECT id FROM chunk ORDER BY v <=> q() LIMIT 50)),
+	format('v <=> q() > %s', (SELECT v <=> q() FROM chunk ORDER BY 1 OFFSET 100 LIMIT 1))]) condition, unnest(ARRAY[
+	'SELECT id FROM chunk WHERE %s ORDER BY v <=> q() LIMIT 30',
+	'SELECT id FROM chunk WHERE %s ORDER BY v <=> q(), id LIMIT 30',
+	'SELECT rank() OVER (ORDER BY v <=> q()) FROM chunk WHERE %s ORDER BY 1 LIMIT 30',
+	'SELECT team FROM chunk JOIN document d (document) USING (document) WHERE %s ORDER BY v <=> q(), id LIMIT 30']) form;
+SELECT is(search_of('SELECT id FROM chunk WHERE ' || condition || ' ORDER BY v <=> q() LIMIT 5'), NULL, condition || ' needs no search')
+FROM unnest(ARRAY['id = 7', $$ctid = '(0,1)'$$]) condition;
+SELECT is(search_of('SELECT id FROM chunk WHERE v <=> q() < 0.87 ORDER BY v <=> q()')->>'Graph', 'copy', 'a bound uses the copy');
+
+SELECT cmp_ok((search_of('SELECT * FROM (SELECT id FROM chunk ORDER BY v <=> q() OFFSET 0) s WHERE id % 5 = 0 LIMIT 10')
+	->'Distances Computed')::int, '<', 1000, 'a filter outside of the sorted subquery ends the search');
+
+-- Only nested loops keep the order of a search. Without an index, each would read all of its other side.
+CREATE TABLE done AS SELECT id AS item FROM chunk WHERE id % 1000 > 0;
+ANALYZE done;
+CREATE FUNCTION pairs_compared(statement text) RETURNS numeric LANGUAGE plpgsql AS $$
+DECLARE
+	plan jsonb;
+BEGIN
+	EXECUTE 'EXPLAIN (ANALYZE, TIMING OFF, FORMAT JSON) ' || statement INTO plan;
+	RETURN coalesce(sum(pairs::numeric), 0) FROM jsonb_path_query(plan, 'strict $.**."Rows Removed by Join Filter"') pairs;
+END $$;
+SELECT cmp_ok(pairs_compared(format(form, joined)), '<', 200000.0, format(form, joined)) FROM unnest(ARRAY[
+	'JOIN done ON item = id WHERE true',
+	'JOIN done ON item = id WHERE item % 2 = 0',
+	'LEFT JOIN done ON item = id WHERE true',
+	'JOIN (SELECT item, count(*) FROM done GROUP BY 1) counted ON item = id WHERE true',
+	'WHERE id IN (SELECT item FROM done WHERE item > 100)',
+	'WHERE NOT EXISTS (SELECT FROM done WHERE item = id)']) joined, unnest(ARRAY[
+	'SELECT id FROM chunk %s ORDER BY v <=> q() LIMIT 10',
+	'SELECT id FROM chunk %s ORDER BY v <=> q() LIMIT 1000',
+	'SELECT id FROM chunk %s ORDER BY v <=> q() LIMIT (SELECT 1000)',
+	'SELECT id FROM chunk %s AND v <=> q() < 1 ORDER BY v <=> q()',
+	'SELECT id / 500 FROM chunk %s GROUP BY 1 ORDER BY min(v <=> q()) LIMIT 10']) form;
+
+CREATE INDEX whole_payload ON chunk USING gin (payload jsonb_path_ops);
+PREPARE by_json (jsonb) AS SELECT id FROM chunk WHERE payload @> $1 ORDER BY v <=> q() LIMIT 5;
+SELECT is(search_of($$EXECUTE by_json ('{}')$$)->>'Rows in Bitmap', NULL, 'a wide value makes no GIN bitmap');
+SELECT is(search_of($$EXECUTE by_json ('{"n": 7}')$$)->>'Rows in Bitmap', '40', 'a narrow one does');
+DROP INDEX whole_payload;
 
 SET enable_sort = off;
 SET jit = off;

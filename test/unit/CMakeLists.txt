@@ -24,7 +24,7 @@ enable_testing()
 file(GLOB VECEXT_UNIT_SOURCES CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.cpp ${CMAKE_CURRENT_SOURCE_DIR}/*/*_test.cpp)
 list(FILTER VECEXT_UNIT_SOURCES EXCLUDE REGEX "/cluster/") # the sidecar's: cluster/CMakeLists.txt
 # The one part of the extension that needs no PostgreSQL.
-list(APPEND VECEXT_UNIT_SOURCES ${CMAKE_CURRENT_SOURCE_DIR}/../../src/search/run/strategy_choice.cpp)
+list(APPEND VECEXT_UNIT_SOURCES ${CMAKE_CURRENT_SOURCE_DIR}/../../src/search/run/chooser.cpp)
 # The benchmarks' own arithmetic, without their libraries.
 set(VECEXT_BENCH ${CMAKE_CURRENT_SOURCE_DIR}/../../bench)
 list(APPEND VECEXT_UNIT_SOURCES ${VECEXT_BENCH}/data/mixture.cpp ${VECEXT_BENCH}/data/exact_search.cpp

@@ -67,7 +67,7 @@ public:
 		const uint32_t count =
 			std::min(std::clamp(segment->lists_scanned() / 8, 1U, kMostListsPerStep), segment->lists_left());
 		const uint64_t before = segment->codes_scanned();
-		if (!segment->scan(count, {reach(), deviations_}, *test_, fresh_))
+		if (!segment->scan(count, {reach(), deviations_, options_.max_distance}, *test_, fresh_))
 			return false;
 		counters_->lists += count;
 		counters_->coarse_codes += segment->codes_scanned() - before;
@@ -193,11 +193,7 @@ private:
 		return status_.is_ok();
 	}
 
-	/* The margin is wider than for the order, because a search for duplicates has all its rows right at the bound. */
-	bool is_out_of_range(const NearEntry &entry) const
-	{
-		return entry.lower - (entry.upper - entry.lower) > options_.max_distance;
-	}
+	bool is_out_of_range(const NearEntry &entry) const { return entry.is_beyond(options_.max_distance); }
 
 	/* Near copies have equal codes too, so only their distances can tell. */
 	bool is_surplus_copy(const NearEntry &entry) const
@@ -212,7 +208,7 @@ private:
 		if (options_.care == Care::kCodes && !entry.is_fine && (!refine(entry) || !(entry.upper < limit())))
 			return status_.is_ok();
 		if (FoundRow found = {}; options_.care != Care::kNone && !is_out_of_range(entry)) {
-			if (!find_live_row(entry, found) || !test_->passes(found.row, found.place))
+			if (!find_live_row(entry, found) || !test_->may_pass(found.row) || !test_->passes(found.row, found.place))
 				return false;
 			entry.has_passed = true;
 		}

@@ -169,11 +169,13 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 			const Row row = postings::read_row(entries.rows, slot).row();
 			if (document >= segment_.coded_documents() || row.offset == 0)
 				return segment_.source.corrupt("an entry has no document");
-			if (!test.may_pass(row) || is_met(document))
+			const bool may_pass = test.may_pass(row);
+			if (!may_pass && !(base + estimates[slot] > bounds.max_distance))
 				continue;
-			near.push_back({0, 0, row, document, place_, false, false});
-			near.back().set_estimate({bounded(base + estimates[slot]), bounded(errors[slot], 1e37F)},
-									 bounds.deviations);
+			NearEntry entry = {0, 0, row, document, place_, false, false};
+			entry.set_estimate({bounded(base + estimates[slot]), bounded(errors[slot], 1e37F)}, bounds.deviations);
+			if ((may_pass || entry.is_beyond(bounds.max_distance)) && !is_met(document))
+				near.push_back(entry);
 		}
 	}
 	blocks_scanned_ += list.blocks;

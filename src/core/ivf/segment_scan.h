@@ -19,11 +19,15 @@ struct NearEntry {
 		lower = estimate.distance - deviations * estimate.error;
 		upper = estimate.distance + estimate.error;
 	}
+
+	/* The margin is wider than for the order, because a search for duplicates has all its rows right at the bound. */
+	bool is_beyond(float max_distance) const { return lower - (upper - lower) > max_distance; }
 };
 
 struct ScanBounds {
 	float limit; /* entries whose lower bound is not below it are dropped */
 	float deviations;
+	float max_distance; /* entries beyond it are kept without a test, so that they can end the scan */
 };
 
 /* Functions that return false have left the reason in the status. */

@@ -43,12 +43,11 @@ void for_each_page(IndexReader &reader, BufferAccessStrategy ring, Selects selec
 	}
 }
 
-/* It tests only the rows that can be among the k nearest so far, so its memory does not grow with the graph. With a
- * copy, it reads only the pages of nodes whose certain bound is that near. */
+/* It tests only the rows that can be among the k nearest so far, so its memory does not grow with the graph. */
 class AllNodes final : public candidates::CandidateSource {
 public:
-	AllNodes(IndexSearch *search, uint32 k, float range, bool in_copy)
-		: search_(search), reader_(search->reader), k_(k), in_copy_(in_copy), horizon_(range)
+	AllNodes(IndexSearch *search, uint32 k, float range)
+		: search_(search), reader_(search->reader), k_(k), horizon_(range)
 	{
 		prepare_source(search);
 		search->found.init(arena);
@@ -62,56 +61,18 @@ public:
 		add_pending(search_->found, read_pending(search_, search_->meta.state, PendingEffort::kAll, 1), {}, {});
 		for (const FoundRow &row : search_->found.rows)
 			offer(row.row, index_distance(search_->query, row.distance, row.norm, row.rounding_error));
-		if (!in_copy_)
-			read_pages();
-		const bool has_ended = !in_copy_ || read_copy();
+		read_pages();
 		SearchCounters &counters = search_->layer.counters;
 		counters.exact_distances = counters.nodes_visited;
 		publish_counters(search_, counters);
 		/* Only the table has the rows without a distance, which come last. */
-		const bool is_complete = has_ended && uppers_.size() < k_ && search_->meta.state.unindexed == 0;
-		return {.quota = has_ended ? k_ : 0,
-				.stop = is_complete ? candidates::Stop::kComplete : candidates::Stop::kIncomplete};
+		const bool is_complete = uppers_.size() < k_ && search_->meta.state.unindexed == 0;
+		return {.quota = k_, .stop = is_complete ? candidates::Stop::kComplete : candidates::Stop::kIncomplete};
 	}
 
 	bool refine(candidates::Candidate &candidate) override { return measure_in_table(search_, candidate); }
 
 private:
-	bool read_copy()
-	{
-		constexpr uint32 kAtOnce = 16384;
-		const SharedCopy *copy = open_copy(reader_.index, *reader_.handle, true).copy;
-		CopyBounds query;
-		if (copy == nullptr || copy->graph.shape.lean || !query.prepare(*search_, copy->graph))
-			return false;
-		const EntryRef source = copy->ref;
-		const uint32 end = copy->graph.state->highest + 1;
-		auto *bounds = arena.allocate<packed::RowBound>(Min(kAtOnce, end));
-		for (uint32 first = 1; first < end; first += kAtOnce) {
-			CHECK_FOR_INTERRUPTS();
-			const std::span<packed::RowBound> part(bounds, Min(kAtOnce, end - first));
-			copy = find_copy(source); /* the filter may have run any code */
-			if (copy == nullptr || !query.of_records(copy->graph, first, part) || !source.is_current())
-				return false;
-			search_->layer.counters.estimates += part.size();
-			read_nearest(part);
-		}
-		search_->way = GraphWay::kCopy;
-		return true;
-	}
-
-	void read_nearest(std::span<packed::RowBound> bounds)
-	{
-		const auto is_too_far = [&](const packed::RowBound &bound) {
-			return bound.node == kNoNode || bound.least > horizon_;
-		};
-		const auto is_later = [](const packed::RowBound &a, const packed::RowBound &b) { return a.least > b.least; };
-		auto end = std::remove_if(bounds.begin(), bounds.end(), is_too_far);
-		std::make_heap(bounds.begin(), end, is_later);
-		for (; end != bounds.begin() && !is_too_far(bounds[0]); std::pop_heap(bounds.begin(), end--, is_later))
-			read_node(bounds[0].node);
-	}
-
 	void read_pages()
 	{
 		const PreparedQuery &query = search_->query;
@@ -178,7 +139,6 @@ private:
 	IndexSearch *search_;
 	IndexReader &reader_;
 	uint32 k_;
-	bool in_copy_;
 	float horizon_;              /* no row with a greater bound is needed */
 	ArenaVector<double> uppers_; /* a max-heap of the k least upper bounds */
 	ArenaVector<candidates::Candidate> *batch_ = nullptr;
@@ -193,12 +153,11 @@ candidates::CandidateSource *open_all_nodes(IndexSearch *search, uint32 k, float
 	const IndexReader &reader = search->reader;
 	if (!orders_by_index_values(reader) && !bounds_examples(reader))
 		return nullptr;
-	const bool in_copy = can_bound_in_copy(search);
-	if (!in_copy && (reader.handle->element() == ElementType::kSparse ||
-					 !(has_toasted_values(reader) ||
-					   RelationGetNumberOfBlocks(reader.index) < RelationGetNumberOfBlocks(search->table->relation))))
+	if (reader.handle->element() == ElementType::kSparse ||
+		!(has_toasted_values(reader) ||
+		  RelationGetNumberOfBlocks(reader.index) < RelationGetNumberOfBlocks(search->table->relation)))
 		return nullptr;
-	return candidates::create<AllNodes>(search, k, range, in_copy);
+	return candidates::create<AllNodes>(search, k, range);
 }
 
 void sweep(IndexSearch *search)

@@ -35,13 +35,13 @@ uint64 next_rank(uint64 rank, const candidates::Demand &demand)
 	return rank + std::clamp(needed, rank / kLeastGrowthDivisor, rank);
 }
 
-/* A plain index scan ends at the width of a beam on pages, not counting dead nodes. A scan with a filter ends there for
- * each k rows, because a walk that knows the filter then does better. */
+/* A plain index scan ends at the width of a beam on pages, not counting dead nodes. A filtered scan of a lean copy ends
+ * there for each k rows, because a walk that knows the filter then does better. */
 uint64 last_rank(const IndexSearch &search, const candidates::Demand &demand)
 {
 	constexpr uint64 kMost = 20000;
 	const ScanRequest &wants = search.progress.wants;
-	if (wants.k > 0 && wants.filter == ScanFilter::kNone)
+	if (wants.k > 0 && (wants.filter == ScanFilter::kNone || search.way == GraphWay::kCopy))
 		return kMost;
 	const uint64 width = beam_width(search.query, search.progress, 1);
 	const uint64 scaled = wants.k > 0 ? width * demand.k / wants.k : width;
@@ -228,18 +228,18 @@ uint32 CopyWalk::apply_filter(std::span<const packed::Measured> nodes, uint32 *p
 	const bool reads_rows = search_->progress.wants.filter == ScanFilter::kOnRows;
 	ItemPointerData tids[kTogether] = {};
 	uint32 places[kTogether], count = 0, failed = 0;
-	for (uint32 i = 0; i < nodes.size(); i++)
-		if (nodes[i].row_count == 1) {
+	for (uint32 i = 0; i < nodes.size(); i++) {
+		if (nodes[i].row_count != 1)
+			continue;
+		if (nodes[i].bounds.least > search_->progress.wants.range || !table.may_pass(tid_of(nodes[i].row))) {
+			failed |= 1U << i;
+		} else if (reads_rows) {
 			tids[count] = tid_of(nodes[i].row);
 			places[count++] = i;
 		}
-	if (reads_rows)
-		table.prefetch_rows({tids, count});
+	}
+	table.prefetch_rows({tids, count});
 	for (uint32 i = 0; i < count; i++) {
-		if (!reads_rows) {
-			failed |= uint32{!table.may_pass(tids[i])} << places[i];
-			continue;
-		}
 		const candidates::Verdict verdict = table.test(tids[i], false);
 		failed |= uint32{verdict == candidates::Verdict::kRejected} << places[i];
 		*passed |= uint32{verdict == candidates::Verdict::kPasses} << places[i];

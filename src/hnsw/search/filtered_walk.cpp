@@ -66,7 +66,7 @@ float range_of_estimates(IndexSearch *index, float range)
 
 class FilteredWalk final : public candidates::CandidateSource {
 public:
-	FilteredWalk(IndexSearch *search, const WalkRequest &request, const candidates::Budget &budget)
+	FilteredWalk(IndexSearch *search, const WalkRequest &request, candidates::Budget *budget)
 		: search_(search), table_(*search->table), request_(request), budget_(budget)
 	{
 	}
@@ -81,7 +81,7 @@ public:
 			return {.quota = 0, .stop = candidates::Stop::kOverBudget};
 		/* It cannot find rows that the graph does not lead to. A range may miss those. */
 		if (batch.size() < request_.candidate_count &&
-			(!std::isinf(request_.range) || (!request_.is_filtered && has_met_all_rows(search_, effort.within))))
+			(!std::isinf(request_.range) || (!request_.is_filtered && has_met_all_rows(search_, layer_.within))))
 			return {.stop = candidates::Stop::kComplete};
 		return {.quota = request_.k, .stop = candidates::Stop::kIncomplete};
 	}
@@ -95,18 +95,19 @@ private:
 		const PreparedQuery &query = search_->query;
 		const float margin = query.by_operator.margin;
 		candidates::Candidate candidate = {.tid = tid_of(row), .has_passed = true};
-		if (estimate > layer_.matching.threshold() + 2 * margin || estimate > estimated_range_ ||
-			!table_.may_pass(candidate.tid))
+		if (estimate > layer_.matching.threshold() + 2 * margin || estimate > estimated_range_)
 			return false;
-		if (const auto verdict = table_.test(candidate.tid, false); verdict != candidates::Verdict::kPasses) {
-			invisible_rows_ += verdict != candidates::Verdict::kRejected;
+		const auto verdict =
+			table_.may_pass(candidate.tid) ? table_.test(candidate.tid, false) : candidates::Verdict::kRejected;
+		effort.rejected += verdict == candidates::Verdict::kRejected;
+		effort.found += verdict == candidates::Verdict::kPasses;
+		if (verdict != candidates::Verdict::kPasses)
 			return false;
-		}
-		if (query.rescore != RescoreFrom::kNothing || request_.by_operator != nullptr ||
+		if (query.rescore != RescoreFrom::kNothing ||
 			!set_interval(search_, {estimate - margin, search_->given.is_ordered ? 2 * margin : 0}, candidate)) {
 			search_->stats->distances++;
 			search_->stats->rescored++;
-			if (!measure_in_table(search_, candidate, request_.by_operator))
+			if (!measure_in_table(search_, candidate))
 				return false;
 			squared_errors_ += (candidate.lower - estimate) * (candidate.lower - estimate);
 		}
@@ -117,14 +118,10 @@ private:
 	auto acceptor()
 	{
 		return [this](uint32 id, const NodeHeader &header, float distance) {
-			uint32 matches = 0, rows = 0;
-			invisible_rows_ = 0;
+			uint32 matches = 0;
 			for (int i = 0; header.state == NodeState::kLive && header.level == 0 && i < header.row_count; i++)
-				if (is_wanted(search_->reader, header, i, pending_)) {
-					rows++;
+				if (is_wanted(search_->reader, header, i, pending_))
 					matches += accept_row(header.rows[i], distance);
-				}
-			dead_nodes_ += invisible_rows_ == rows;
 			if (matches > 0)
 				search_->sample.met.add(id);
 			return matches;
@@ -175,10 +172,10 @@ private:
 		rows_->resize(rows_->size() - std::ranges::unique(*rows_, {}, key).size());
 	}
 
-	candidates::Effort effort_so_far() const
+	bool is_spent() const
 	{
-		const uint64 met = layer_.counters.nodes_visited;
-		return {met, rows_->size(), layer_.within, std::min(dead_nodes_, met)};
+		return budget_ != nullptr &&
+			   budget_->is_spent({.found = rows_->size(), .uncounted_nodes = layer_.counters.nodes_visited});
 	}
 
 	void enter(std::span<const uint32> ids)
@@ -196,18 +193,17 @@ private:
 			[&walk](const MetNode *nodes, uint32 met) {
 				walk.prefetch_rows({nodes, met});
 			},
-			[&walk] { return !walk.budget_.is_spent(walk.effort_so_far()); });
+			[&walk] { return !walk.is_spent(); });
 		return !walk.has_ended_ || walk.layer_.counters.exact_distances + walk.layer_.counters.estimates > 0;
 	}
 
 	void walk(uint32 candidate_count)
 	{
 		IndexReader &reader = search_->reader;
-		const bool is_among = request_.over != WalkOver::kAllNodes;
+		const bool is_among = request_.is_among_matches;
 		const WalkThrough among =
-			request_.over == WalkOver::kDenseMatches ? WalkThrough::kMatchesAndFarther : WalkThrough::kMatchesAndNext;
+			request_.matches_are_dense ? WalkThrough::kMatchesAndFarther : WalkThrough::kMatchesAndNext;
 		rows_->clear();
-		dead_nodes_ = 0;
 		estimated_range_ = range_of_estimates(search_, request_.range);
 		layer_ = {};
 		layer_.init(arena, reader.handle->layouts[0], request_.ef, is_among ? request_.ef_of_matches : candidate_count,
@@ -221,7 +217,6 @@ private:
 		} else {
 			search_from_top(reader, search_->query, search_->layer, top, walk_from, this);
 		}
-		effort = effort_so_far();
 		publish_counters(search_, layer_.counters);
 		publish_counters(search_, search_->layer.counters); /* of the descent */
 	}
@@ -243,12 +238,10 @@ private:
 	IndexSearch *search_;
 	candidates::Table &table_;
 	WalkRequest request_;
-	const candidates::Budget &budget_;
+	candidates::Budget *budget_;
 	ArenaVector<candidates::Candidate> *rows_ = nullptr;
 	ArenaVector<uint64> pending_; /* sorted keys of the pending rows that were measured */
 	FilteredLayerSearch layer_ = {};
-	uint64 dead_nodes_ = 0;
-	uint32 invisible_rows_ = 0; /* of the current node */
 	float estimated_range_ = 0; /* the range for estimates by nodes' codes, which err */
 	double squared_errors_ = 0; /* of the estimates of the rows */
 	bool has_ended_ = true;     /* by itself */
@@ -256,14 +249,15 @@ private:
 
 } /* namespace */
 
-candidates::CandidateSource *open_filtered_walk(IndexSearch *search, WalkRequest &request,
-												const candidates::Budget &budget)
+candidates::CandidateSource *open_filtered_walk(IndexSearch *search, WalkRequest &request, candidates::Budget *budget)
 {
 	constexpr uint32 kUpperEf = 16;
 	constexpr double kMostCandidates = 1 << 28;
 	leave_copy(search);
 	prepare_source(search);
 	prepare_beam(search, search->meta, kUpperEf);
+	if (request.is_among_matches)
+		draw_matches(search);
 	/* With a filter there are more candidates anyway. */
 	if (!request.is_filtered && search->query.rescore != RescoreFrom::kNothing) {
 		request.candidate_count = static_cast<uint32>(std::min(request.k * hnsw_oversampling, kMostCandidates));

@@ -75,7 +75,7 @@ public:
 			stop = is_in_copy() ? resume_in_copy(demand) : widen_beam(demand);
 		pg::check_snapshot_age(search_->reader.index, kMetaBlock, search_->table->snapshot);
 		publish_counters(search_, search_->layer.counters);
-		effort.met = is_in_copy() ? copy_.rejected() : 0;
+		effort.rejected = is_in_copy() ? copy_.rejected() : 0;
 		drop_duplicates(found_);
 		batch.reserve(batch.size() + found_.rows.size() - found_.given);
 		for (; found_.given < found_.rows.size(); found_.given++)

@@ -20,6 +20,7 @@ struct IndexReader {
 	bool ignore_killed;    /* leave out rows known to be dead to everyone */
 	bool by_examples;      /* queries are values of vecquery */
 	bool by_cosine;        /* an inner-product index answers <=> (cosine_query.h) */
+	bool is_exact;         /* see GraphQuery */
 };
 
 /* Makes sure that reader.handle is the index's. */

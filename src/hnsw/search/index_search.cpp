@@ -102,6 +102,7 @@ void begin_query(IndexSearch *search, const GraphQuery &query)
 	reader.ignore_killed = !TransactionStartedDuringRecovery();
 	reader.by_examples = query.by_examples;
 	reader.by_cosine = query.by_cosine;
+	reader.is_exact = query.is_exact;
 	search->given = query;
 	search->meta = read_meta(reader.index);
 	hold_handle(reader, search->meta);
@@ -113,14 +114,11 @@ void begin_query(IndexSearch *search, const GraphQuery &query)
 
 IndexFacts describe_index(IndexSearch *search)
 {
-	constexpr double kSparseBytes = 1000;
-	/* The share of a node's neighbours that a walk under a filter has not met before. */
-	constexpr double kFreshInWalk = 0.25;
 	const IndexReader &reader = search->reader;
 	const IndexHandle &handle = *reader.handle;
 	const GraphQuery &query = search->given;
 	const uint32 odd_query = kind_of_query(search);
-	const bool served = query.is_ordered && !query.reads_all_rows && !query.value.isnull && copy_serves(reader);
+	const bool served = !query.reads_all_rows && !query.value.isnull && copy_serves(reader);
 	search->way = open_copy(reader.index, handle, served).way;
 	search->has_full_copy = search->way == GraphWay::kCopy;
 	search->is_described = true;
@@ -129,9 +127,6 @@ IndexFacts describe_index(IndexSearch *search)
 		.odd_query = odd_query,
 		.huge_rows_from = huge_rows_from(reader),
 		.has_copy = search->has_full_copy,
-		.dims = static_cast<double>(handle.format.dims),
-		.value_bytes = handle.element() == ElementType::kSparse ? kSparseBytes : handle.value_bytes(nullptr),
-		.records_per_visit = handle.layouts[0].coded() ? 1 : std::max(2.0, handle.layouts[0].slots * kFreshInWalk),
 	};
 }
 
@@ -149,16 +144,10 @@ ScanWants aim_search(IndexSearch *search, uint32 k, bool is_filtered)
 	search->curve = curve_kind_of(search->way);
 	search->aim = aim_of_search(reader.index, search->meta, search->curve, k, is_filtered);
 	/* Few edges lead to the farthest rows, so no walk reaches a target. */
-	if (search->aim.target.recall > 0 && only_repels(search->given))
+	if (reader.is_exact || (search->aim.target.recall > 0 && only_repels(search->given)))
 		search->aim.wants = {search->aim.wants.ef, IterativeScan::kOff, true};
 	measure_for_search(reader.index, search->meta, search->curve, search->aim.target);
 	return search->aim.wants;
-}
-
-EffortByRank nodes_for_target(const IndexSearch *search)
-{
-	return effort_for_target(search->reader.index, search->meta, kPagesCurve, search->aim.target)
-		.times(kNodesPerEf * beam_growth(search->meta));
 }
 
 double describe_recall(const IndexSearch *search, uint32 k)

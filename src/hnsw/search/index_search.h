@@ -25,8 +25,6 @@ struct MatchingNodes {
 };
 
 struct NodeSample {
-	pg_prng_state random;
-	BlockNumber blocks; /* of the index; 0 before the first draw */
 	MatchingNodes met, drawn;
 };
 
@@ -73,6 +71,9 @@ void prepare_beam(IndexSearch *search, const MetaPage &meta, uint32 ef);
 
 /* Notes that a source reads pages although a copy was expected. */
 void leave_copy(IndexSearch *search);
+
+/* After prepare_source(): fills NodeSample::drawn. The same statement always draws the same nodes. */
+void draw_matches(IndexSearch *search);
 
 /* Reads the chain of pending rows. */
 PendingScan *read_pending(IndexSearch *search, const IndexState &state, PendingEffort effort, uint32 best,

@@ -126,23 +126,21 @@ bool distance_in_index(IndexSearch *search, const FoundRow &row, IndexDistance *
 	});
 }
 
-candidates::Distance distance_in_table(const IndexSearch *search, const ItemPointerData &tid, FmgrInfo *by_operator)
+candidates::Distance distance_in_table(const IndexSearch *search, const ItemPointerData &tid)
 {
 	candidates::Table &table = *search->table;
 	const NullableDatum value = table.value_of(tid);
 	if (value.isnull)
 		return table.order.of_null();
 	MemoryContext caller = MemoryContextSwitchTo(table.value_context);
-	const double distance = by_operator != nullptr
-								? DatumGetFloat8(FunctionCall2(by_operator, value.value, search->given.value.value))
-								: distance_of_value(search, value.value);
+	const double distance = distance_of_value(search, value.value);
 	MemoryContextSwitchTo(caller);
 	return table.order.of(distance);
 }
 
-bool measure_in_table(const IndexSearch *search, candidates::Candidate &candidate, FmgrInfo *by_operator)
+bool measure_in_table(const IndexSearch *search, candidates::Candidate &candidate)
 {
-	candidate.set_exact(distance_in_table(search, candidate.tid, by_operator));
+	candidate.set_exact(distance_in_table(search, candidate.tid));
 	return candidate.rank == candidates::DistanceRank::kNumber;
 }
 

@@ -47,11 +47,10 @@ bool measure_node(IndexSearch *search, uint32 node, NodeHeader *header, IndexDis
 bool distance_in_index(IndexSearch *search, const FoundRow &row, IndexDistance *distance);
 
 /* As SQL has it if rescore is kTable. Otherwise the value is rounded as the index's are, so that distances compare. */
-candidates::Distance distance_in_table(const IndexSearch *search, const ItemPointerData &tid,
-									   FmgrInfo *by_operator = nullptr);
+candidates::Distance distance_in_table(const IndexSearch *search, const ItemPointerData &tid);
 
 /* Gives a candidate that distance. False if the row is invisible, or the distance is no number. */
-bool measure_in_table(const IndexSearch *search, candidates::Candidate &candidate, FmgrInfo *by_operator = nullptr);
+bool measure_in_table(const IndexSearch *search, candidates::Candidate &candidate);
 
 /* Whether the graph's distances give the operator's to the last bit. */
 bool measures_like_operator(const IndexReader &reader);

@@ -115,35 +115,23 @@ void measure_from_rows(RangeSample *sample, const MetaPage &meta)
 
 } /* namespace */
 
-Drawn draw_node(IndexSearch *search)
+void draw_matches(IndexSearch *search)
 {
+	constexpr uint32 kMatches = 8, kMostDraws = 4096;
 	IndexReader &reader = search->reader;
-	NodeSample &sample = search->sample;
-	if (sample.blocks == 0) {
-		sample.blocks = RelationGetNumberOfBlocks(reader.index);
-		pg_prng_seed(&sample.random, search->stats->searches);
-		reader.graph.init(reader.index, reader.handle, reader.context);
-	}
-	if (sample.blocks < 2)
-		return Drawn::kNoNode;
-	const uint32 id = random_node(reader.handle->format, sample.blocks, &sample.random);
-	NodeHeader header = {};
-	if (!read_node(reader.graph, id, &header))
-		return Drawn::kNoNode;
+	const BlockNumber blocks = RelationGetNumberOfBlocks(reader.index);
+	pg_prng_state random;
+	pg_prng_seed(&random, search->stats->searches);
 	const auto passes = [table = search->table](const RowId &row) {
 		return table->may_pass(tid_of(row)) && table->test(tid_of(row), false) == candidates::Verdict::kPasses;
 	};
-	if (std::none_of(header.rows, header.rows + header.row_count, passes))
-		return Drawn::kOther;
-	sample.drawn.add(id);
-	return Drawn::kMatch;
-}
-
-double share_within(IndexSearch *search, float range)
-{
-	RangeSample sample = begin_sample(search, range);
-	measure_nodes(&sample, kNodes);
-	return share_of(sample);
+	for (uint32 i = 0; blocks >= 2 && i < kMostDraws && search->sample.drawn.count < kMatches; i++) {
+		CHECK_FOR_INTERRUPTS();
+		const uint32 id = random_node(reader.handle->format, blocks, &random);
+		if (NodeHeader header = {};
+			read_node(reader.graph, id, &header) && std::any_of(header.rows, header.rows + header.row_count, passes))
+			search->sample.drawn.add(id);
+	}
 }
 
 double sample_index(Oid index_id, bool by_cosine, const Const *query, double distance, candidates::RowFilter *filter)

@@ -123,7 +123,8 @@ bool may_skip_rescoring(const IndexReader &reader)
 RescoreFrom rescore_from(const IndexReader &reader)
 {
 	const IndexFormat &format = reader.handle->format;
-	const auto rescore = searches_exactly(reader.index) ? Rescore::kOn : static_cast<Rescore>(hnsw_rescore);
+	const auto rescore =
+		reader.is_exact || searches_exactly(reader.index) ? Rescore::kOn : static_cast<Rescore>(hnsw_rescore);
 	if (rescore == Rescore::kOff && may_skip_rescoring(reader))
 		return RescoreFrom::kNothing;
 	if (format.rounded() && reader.by_examples) /* rounding can make such a score jump */

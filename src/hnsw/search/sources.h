@@ -11,11 +11,11 @@
 
 #include <optional>
 
+#include "candidates/index_costs.h"
 #include "candidates/row_filter.h"
 #include "candidates/source.h"
 #include "hnsw/pages/options.h"
 #include "pg/filter_rows.h"
-#include "vecext/recall_curve.h"
 
 namespace vecext::hnsw {
 
@@ -42,6 +42,7 @@ struct GraphQuery {
 	bool is_ordered = true;
 	bool reads_all_rows = false;
 	bool returns_distance = false;
+	bool is_exact = false; /* as with hnsw.exact_search, whatever the settings are */
 	RecallProbe probe = {};
 };
 
@@ -49,14 +50,12 @@ struct GraphQuery {
 void forget_query(IndexSearch *search);
 void begin_query(IndexSearch *search, const GraphQuery &query);
 
-/* What the index has for the query, and what decides the cost of a search. */
+/* What the index has for the query. */
 struct IndexFacts {
 	uint32 unindexed;     /* kinds of rows that the table may have and the index lacks, such as candidates::kNullRows */
 	uint32 odd_query;     /* the kind that the query is like, or 0 */
 	float huge_rows_from; /* no huge row is nearer; minus infinity if they may come first */
 	bool has_copy;        /* a full packed copy serves this query */
-	double dims, value_bytes;
-	double records_per_visit; /* that a step of a walk reads on pages */
 };
 
 /* Raises an error if the query has the wrong dimensions. */
@@ -65,8 +64,6 @@ IndexFacts describe_index(IndexSearch *search);
 /* Call it before opening a source: what the settings and the target of recall ask of a search for k rows. For a
  * plain index scan, k is 0. */
 ScanWants aim_search(IndexSearch *search, uint32 k, bool is_filtered);
-/* After that: the nodes that the target asks a walk on pages to look at. */
-EffortByRank nodes_for_target(const IndexSearch *search);
 /* For EXPLAIN: the mean recall of searches like the last one. NaN if it is unknown. */
 double describe_recall(const IndexSearch *search, uint32 k);
 
@@ -108,51 +105,60 @@ struct ScanRequest : ScanWants {
 };
 
 /* The nearest rows, whatever the filter: the pending ones, and those that a walk of the copy or of pages finds.
- * Its Effort::met counts the rows that it rejected itself. */
+ * Its Effort counts the rows that it rejected itself. */
 candidates::CandidateSource *open_graph_scan(IndexSearch *search, const ScanRequest &request);
 
-enum class WalkOver : uint8 { kAllNodes, kSparseMatches, kDenseMatches };
+/* As the k of a walk: all rows within its range. */
+constexpr uint32 kAllRows = 1U << 28;
 
 struct WalkRequest {
 	uint32 k;
 	uint32 candidate_count; /* matching rows to find, so that the first k are right */
 	uint32 ef;
 	bool is_filtered;
-	WalkOver over;        /* a walk among the matches starts from those that were met or drawn */
-	uint32 ef_of_matches; /* of such a walk */
-	float range;
-	FmgrInfo *by_operator; /* if not null, distances are its results */
+	bool is_among_matches = false;  /* it starts from the matches that were met, and from random ones */
+	bool matches_are_dense = false; /* such a walk hardly needs other nodes */
+	uint32 ef_of_matches = 0;       /* of such a walk */
+	float range = kNoRange;
 };
 
+/* After aim_search(): the effort for k rows. `share` is that of the nodes that match, if there is a filter. */
+WalkRequest plan_walk(const IndexSearch *search, uint32 k, std::optional<double> share, uint32 least_ef);
+
 /* The nearest rows that pass, in one batch, by a walk on pages that tests each row it meets. It raises the request's
- * effort by hnsw.oversampling. The budget must last for that batch. */
-candidates::CandidateSource *open_filtered_walk(IndexSearch *search, WalkRequest &request,
-												const candidates::Budget &budget);
+ * effort by hnsw.oversampling. The budget may be null. */
+candidates::CandidateSource *open_filtered_walk(IndexSearch *search, WalkRequest &request, candidates::Budget *budget);
 
 /* All rows of a set that pass, also those that the index lacks. The set must not be lossy. Unless `needs_certainty`,
  * the bounds may be likely ones. Null if reading the rows from the table is better. */
 candidates::CandidateSource *open_listed_rows(IndexSearch *search, const pg::FilterRows &rows, float range,
 											  bool needs_certainty);
 
-/* Certainly the nearest k rows of the index that pass, in one batch. Null if reading the table is better. */
+/* The rows of the index in their certain order, by the bounds of a full copy. It requires can_bound_nodes(). */
+bool can_bound_nodes(const IndexSearch *search);
+candidates::CandidateSource *open_bounded_nodes(IndexSearch *search, float range);
+
+/* Certainly the nearest k rows that pass, in one batch, from the index's pages. Null if reading the table is better. */
 candidates::CandidateSource *open_all_nodes(IndexSearch *search, uint32 k, float range);
 
-/* ---- samples ---- */
+struct WalkPlan {
+	double k, nodes;
+	bool is_filtered;
+	bool in_copy;
+	bool is_exact; /* it is open_bounded_nodes() */
+};
 
-/* Reads one random place of the graph and tests its rows. The same statement always draws the same nodes. */
-enum class Drawn : uint8 { kNoNode, kOther, kMatch };
-Drawn draw_node(IndexSearch *search);
+/* After aim_search(). */
+candidates::IndexCosts walk_costs(const IndexSearch *search, const WalkPlan &walk);
+
+/* ---- for the planner, which holds a lock on the index ---- */
 
 /* The share of a range that no node of a sample lies in. PostgreSQL takes the same for BETWEEN. */
 constexpr double kTightShare = 0.005;
 constexpr double kUnknownShare = -1;
 
-/* After a source was opened: the share of nodes within a graph distance, by up to 64 random ones. */
-double share_within(IndexSearch *search, float range);
-
-/* ---- for the planner, which holds a lock on the index ---- */
-
-/* The same share for an SQL distance. `query` is null where it is not known. `filter` may be null. */
+/* The share of nodes within an SQL distance, by up to 64 random ones. `query` is null where it is not known. `filter`
+ * may be null. */
 double sample_index(Oid index_id, bool by_cosine, const Const *query, double distance, candidates::RowFilter *filter);
 
 /* Whether the index is one by inner product, and has the option `normalized`. */

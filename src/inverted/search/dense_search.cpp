@@ -96,7 +96,7 @@ public:
 				count++;
 			read_ahead({rows, count});
 			for (const ivf::FoundRow &found : std::span(rows, count))
-				if (found.has_passed || passes(found.row, found.place)) {
+				if (found.has_passed || (may_pass(found.row) && passes(found.row, found.place))) {
 					const candidates::Distance distance =
 						owner_->add_measured(found.row, &owner_->distance_, owner_->query_);
 					nearest_.add(distance);
@@ -177,7 +177,7 @@ private:
 		stats.codes += counters_.coarse_codes;
 		stats.fine_codes += counters_.fine_codes;
 		counters_ = {};
-		return owner_->options_.budget != nullptr && owner_->options_.budget->is_spent(owner_->effort);
+		return owner_->is_spent();
 	}
 
 	DenseSearch *owner_;

@@ -36,7 +36,7 @@ public:
 	bool may_pass(postings::Row row) override { return search_->may_pass(row); }
 	bool passes(postings::Row row, postings::Block map_block, uint32_t map_slot) override
 	{
-		return search_->passes(row, segment_, map_block, map_slot);
+		return !search_->is_spent() && search_->passes(row, segment_, map_block, map_slot);
 	}
 
 private:
@@ -63,6 +63,8 @@ candidates::Stop MaxSimSearch::find_nearest(uint64 k)
 		MetaPage meta = read_meta(index_);
 		const auto list = [&] { return list_candidates(meta, k); };
 		retry_after_merges(index_, meta, list(), list);
+		if (is_spent())
+			return candidates::Stop::kOverBudget;
 		std::ranges::sort(list_.documents, std::greater<>(), &multivector::ListedDocument::estimate);
 		unmeasured_ = 0;
 		measured_.clear();

@@ -18,9 +18,9 @@ struct ShortlistOptions {
 	uint64 wanted; /* rows of the first batch, at least 1 */
 	candidates::NullOrder order = {};
 	bool is_filtered = false;
-	bool few_pass = false;                       /* may_pass() leaves no more rows than inverted.candidates asks for */
-	bool many_fail = false;                      /* test() may reject many rows that may_pass() leaves */
-	const candidates::Budget *budget = nullptr;  /* only searches of dense vectors ask it */
+	bool few_pass = false;  /* may_pass() leaves no more rows than inverted.candidates asks for */
+	bool many_fail = false; /* test() may reject many rows that may_pass() leaves */
+	candidates::Budget *budget = nullptr;
 	double max_distance = candidates::kInfinity; /* they may leave out farther rows, and NULL and NaN that sort last */
 	Oid by_examples = InvalidOid;                /* the operator's function, if the query is a vecquery */
 	bool by_cosine = false;                      /* distances are those of <=>, because serves_cosine() holds */
@@ -66,6 +66,8 @@ protected:
 	/* The same with the distance that an operator's function gives for the row's value and the query. */
 	candidates::Distance add_measured(postings::Row row, FmgrInfo *function, NullableDatum query);
 
+	/* Once it is true, it stays so. */
+	bool is_spent() const { return options_.budget != nullptr && options_.budget->is_spent(effort); }
 	bool is_listed(postings::RowEntry entry) const { return include_killed_ ? !entry.is_removed() : entry.is_live(); }
 	/* False for the rows that were returned. */
 	bool may_pass(postings::Row row) const;

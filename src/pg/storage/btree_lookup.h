@@ -14,7 +14,7 @@
 namespace vecext::pg {
 
 /* Appends the rows of a scan that has its keys and has not begun, in any order. The scan itself does not move.
- * False if the scan is of another kind, or has `most` rows or more. `rows` is then to be ignored. */
+ * False if the scan is of another kind, and nothing is appended then. Also false once `rows` has `most` or more. */
 bool look_up_array(IndexScanDesc scan, double most, ArenaVector<Row> &rows);
 
 } /* namespace vecext::pg */

@@ -69,23 +69,24 @@ bool has_overlap(Node *node, void *context)
 		   pg::walk_expression(node, has_overlap, context);
 }
 
-/* Without a condition, a partial inverted index would offer all of its rows. */
-bool gives_bitmap(PlannerInfo *root, IndexOptInfo *index, const RestrictInfo *served)
-{
-	if (!is_exact_inverted(index))
-		return index->amhasgetbitmap && !is_approximate_inverted(index);
-	OverlapSearch search = {root, index};
-	return (served == nullptr || match_overlap(root, index, served->clause) == nullptr) &&
-		   has_overlap(reinterpret_cast<Node *>(extract_actual_clauses(index->rel->baserestrictinfo, false)), &search);
-}
-
+/* An inverted index needs a condition besides the served one. Without any, a partial one would offer all of its rows. */
 List *bitmap_indexes(PlannerInfo *root, const RelOptInfo *rel, const RestrictInfo *served)
 {
 	List *indexes = NIL;
 	ListCell *cell;
-	foreach (cell, rel->indexlist)
-		if (gives_bitmap(root, lfirst_node(IndexOptInfo, cell), served))
-			indexes = lappend(indexes, lfirst(cell));
+	foreach (cell, rel->indexlist) {
+		IndexOptInfo *index = lfirst_node(IndexOptInfo, cell);
+		if (served != nullptr && is_exact_inverted(index)) {
+			index = static_cast<IndexOptInfo *>(memcpy(palloc(sizeof(IndexOptInfo)), index, sizeof(IndexOptInfo)));
+			index->indrestrictinfo =
+				list_delete_ptr(list_copy(index->indrestrictinfo), const_cast<RestrictInfo *>(served));
+		}
+		OverlapSearch search = {root, index};
+		if (is_exact_inverted(index)
+				? has_overlap(reinterpret_cast<Node *>(extract_actual_clauses(index->indrestrictinfo, false)), &search)
+				: index->amhasgetbitmap && !is_approximate_inverted(index))
+			indexes = lappend(indexes, index);
+	}
 	return indexes;
 }
 
@@ -187,14 +188,17 @@ BitmapHeapPath *by_one_joined_index(PlannerInfo *root, BitmapHeapPath *bitmap)
 
 } /* namespace */
 
-const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, RestrictInfo *join_keys)
+const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, const JoinKeys &keys)
 {
 	auto *paths = static_cast<FilterPaths *>(palloc0(sizeof(FilterPaths)));
 	paths->lists = list_conditions(root, rel);
-	if (ListCondition *implied = join_keys != nullptr ? implied_list_condition(root, rel, join_keys) : nullptr) {
-		paths->implied = list_make1(join_keys);
-		paths->lists = lappend(paths->lists, implied);
-	}
+	ListCell *cell;
+	foreach (cell, keys.conditions)
+		if (ListCondition *implied = implied_list_condition(root, rel, lfirst_node(RestrictInfo, cell))) {
+			paths->implied = lappend(paths->implied, implied->given);
+			paths->lists = lappend(paths->lists, implied);
+		}
+	paths->knows_all_joins = keys.are_complete && list_length(paths->implied) == list_length(keys.conditions);
 	if (!enable_bitmapscan || (rel->baserestrictinfo == NIL && paths->implied == NIL))
 		return paths;
 	List *const usable = bitmap_indexes(root, rel, served);

@@ -10,23 +10,22 @@
  */
 #pragma once
 
-#include "pg/compat.h"
+#include "search/plan/join_keys.h"
 
 namespace vecext::search {
 
 /* Which bitmap is cheapest depends on the lengths of the lists and on the bypasses, so the node chooses at run time. */
 struct FilterPaths {
 	List *implied;          /* RestrictInfos that only the search tests */
+	bool knows_all_joins;   /* with these; see JoinKeys */
 	List *lists;            /* see list_conditions() */
 	BitmapHeapPath *bitmap; /* PostgreSQL's own for the relation's quals; null if it is of no use */
 	List *list_bitmaps;     /* BitmapHeapPaths that also have index_conditions() */
 	List *bypassable;       /* for each of those, null or the RestrictInfo whose fixed branches it takes to be false */
 };
 
-/* The bitmaps leave out the indexes for `served`, which is null or a condition @@ or && that the search answers itself.
- * `join_keys` is null or a join_key_condition(). */
-const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served,
-								RestrictInfo *join_keys);
+/* The bitmaps leave out `served`, which is null or a condition @@ or && that the search answers itself. */
+const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, const JoinKeys &keys);
 
 /* For a search that runs for each row of the `outer` relations: `own` with a bitmap by their join conditions, if that
  * is much smaller. */

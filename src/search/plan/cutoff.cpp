@@ -88,14 +88,16 @@ bool aggregates_nearest(const PlannerInfo *root, Cutoff *cutoff)
 	return true;
 }
 
-/* Whether DISTINCT ON keeps the nearest row of each group. */
+/* Whether DISTINCT ON keeps the nearest row of each group. Farther rows can tie by a score, and only the ties of the
+ * result's key are read. */
 bool picks_nearest(const PlannerInfo *root, Cutoff *cutoff)
 {
 	const Query *query = root->parse;
 	if (list_length(query->sortClause) <= list_length(query->distinctClause))
 		return false;
 	auto *order = list_nth_node(SortGroupClause, query->sortClause, list_length(query->distinctClause));
-	return sorts_nearest_first(get_sortgroupclause_expr(order, root->processed_tlist), order, cutoff);
+	Node *score = get_sortgroupclause_expr(order, root->processed_tlist);
+	return sorts_nearest_first(score, order, cutoff) && (equal(score, cutoff->distance) || equal(score, cutoff->key));
 }
 
 /* Whether a group that fails these conditions has only such groups behind it. */
@@ -202,8 +204,8 @@ bool match_cutoff(const PlannerInfo *root, Cutoff *cutoff)
 	cutoff->groups = is_grouped ? query->groupClause : query->distinctClause;
 	if (is_distinct) {
 		cutoff->stage = UPPERREL_DISTINCT;
-		return root->distinct_pathkeys != NIL && (!query->hasDistinctOn || picks_nearest(root, cutoff)) &&
-			   match_limit(root, cutoff);
+		return root->distinct_pathkeys != NIL && match_limit(root, cutoff) &&
+			   (!query->hasDistinctOn || picks_nearest(root, cutoff));
 	}
 	if (!is_grouped) {
 		cutoff->stage = query->hasWindowFuncs ? UPPERREL_WINDOW : UPPERREL_ORDERED;
@@ -242,8 +244,7 @@ bool can_search(PlannerInfo *root, IndexOptInfo *index, Expr *distance)
 /* Whether the LIMIT itself ends a search. */
 bool is_plain_search(PlannerInfo *root)
 {
-	if (root->query_pathkeys == NIL || !reads_first_rows(root) ||
-		(list_length(root->distinct_pathkeys) > 1 && !pg::kSortsDistinctInSteps))
+	if (root->query_pathkeys == NIL || !reads_first_rows(root))
 		return false;
 	const EquivalenceClass *key = linitial_node(PathKey, root->query_pathkeys)->pk_eclass;
 	return trend_of(linitial_node(EquivalenceMember, key->ec_members)->em_expr).is_linear;
@@ -341,8 +342,13 @@ void seek_cutoff(PlannerInfo *root, RelOptInfo *rel)
 {
 	const List *indexes = usable_indexes(rel, is_searchable);
 	Cutoff cutoff = {};
-	if (indexes == NIL || cutoff_of(root) != nullptr || is_plain_search(root) || !match_cutoff(root, &cutoff))
+	if (indexes == NIL || cutoff_of(root) != nullptr)
 		return;
+	const bool is_plain = is_plain_search(root);
+	if ((is_plain && (list_length(root->distinct_pathkeys) <= 1 || pg::kSortsDistinctInSteps)) ||
+		!match_cutoff(root, &cutoff))
+		return;
+	cutoff.exact &= !is_plain;
 	bool has_index = false;
 	ListCell *cell;
 	foreach (cell, indexes)

@@ -1,12 +1,15 @@
 /*
  * join_keys.cpp: see join_keys.h.
  */
+#include <algorithm>
+
 #include "search/plan/join_keys.h"
 
 extern "C" {
 #include "catalog/pg_type_d.h"
 #include "nodes/makefuncs.h"
 #include "optimizer/clauses.h"
+#include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/plancat.h"
 #include "optimizer/restrictinfo.h"
@@ -17,7 +20,7 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
-#include "search/plan/rows_wanted.h"
+#include "pg/row_set.h"
 #include "search/run/key_list.h"
 
 namespace vecext::search {
@@ -28,7 +31,8 @@ struct KeyJoin {
 	Expr *own = nullptr, *key = nullptr;
 	const RelOptInfo *other = nullptr; /* the table of `key` */
 	Oid op = InvalidOid, collation = InvalidOid;
-	double share = 1; /* of the searched rows, those that have a partner */
+	double share = 1;    /* of the own rows, those that have a partner */
+	List *further = NIL; /* SubLinks for the joins of the other table */
 };
 
 /* Null unless the member is a column. */
@@ -64,53 +68,11 @@ bool has_repeatable_scan(const PlannerInfo *root, const RelOptInfo *rel)
 		   !contain_volatile_functions(all_conditions(rel));
 }
 
-/* Leakproof conditions may be tested in any order, and none of them is an approximate search. */
-bool can_be_read_again(const PlannerInfo *root, const RelOptInfo *rel)
-{
-	return has_repeatable_scan(root, rel) && !contain_leaked_vars(all_conditions(rel));
-}
-
 /* A bound on a distance has one, and an index may answer that approximately. */
 bool has_float_operator(Node *node, void *)
 {
 	return node != nullptr && ((IsA(node, OpExpr) && castNode(OpExpr, node)->opresulttype == FLOAT8OID) ||
 							   pg::walk_expression(node, has_float_operator, nullptr));
-}
-
-/* Replaces *best by a join of `own` that keeps fewer rows. */
-void find_key_join(PlannerInfo *root, const EquivalenceClass *equals, const EquivalenceMember *own, KeyJoin *best)
-{
-	const RelOptInfo *rel = table_of_member(root, own);
-	ListCell *cell;
-	foreach (cell, equals->ec_members) {
-		const auto *key = lfirst_node(EquivalenceMember, cell);
-		const RelOptInfo *other = table_of_member(root, key);
-		if (other == nullptr || other == rel || !can_be_read_again(root, other))
-			continue;
-		const Oid op = get_opfamily_member(linitial_oid(equals->ec_opfamilies), own->em_datatype, key->em_datatype,
-										   BTEqualStrategyNumber);
-		if (!OidIsValid(op) || !get_func_leakproof(get_opcode(op)))
-			continue;
-		const double share = other->rows * restriction_selectivity(root, op, list_make2(own->em_expr, key->em_expr),
-																   equals->ec_collation, static_cast<int>(rel->relid));
-		if (share < best->share)
-			*best = {own->em_expr, key->em_expr, other, op, equals->ec_collation, share};
-	}
-}
-
-KeyJoin most_selective_join(PlannerInfo *root, const RelOptInfo *rel)
-{
-	KeyJoin best;
-	ListCell *cell, *member;
-	foreach (cell, root->eq_classes) {
-		const auto *equals = lfirst_node(EquivalenceClass, cell);
-		if (equals->ec_has_const || equals->ec_broken)
-			continue;
-		foreach (member, equals->ec_members)
-			if (table_of_member(root, lfirst_node(EquivalenceMember, member)) == rel)
-				find_key_join(root, equals, lfirst_node(EquivalenceMember, member), &best);
-	}
-	return best;
 }
 
 Node *for_first_table(const void *expression, const RelOptInfo *rel)
@@ -120,23 +82,25 @@ Node *for_first_table(const void *expression, const RelOptInfo *rel)
 	return copy;
 }
 
-Query *query_of_keys(const PlannerInfo *root, const RelOptInfo *other, Expr *key)
+Query *query_of_keys(const PlannerInfo *root, const RelOptInfo *other, Expr *key, const List *further = NIL)
 {
 	auto *table = static_cast<RangeTblEntry *>(copyObjectImpl(planner_rt_fetch(other->relid, root)));
-	table->securityQuals = NIL; /* all_conditions() has them */
+	table->securityQuals = NIL; /* they are among its conditions */
 	RangeTblRef *reference = makeNode(RangeTblRef);
 	reference->rtindex = 1;
 	Query *query = makeNode(Query);
 	query->commandType = CMD_SELECT;
 	query->rtable = list_make1(table);
 	pg::share_privileges(root->parse, query);
-	query->jointree = makeFromExpr(list_make1(reference), for_first_table(all_conditions(other), other));
+	Expr *conditions = make_ands_explicit(list_concat(extract_actual_clauses(other->baserestrictinfo, false), further));
+	query->jointree = makeFromExpr(list_make1(reference), for_first_table(conditions, other));
+	query->hasSubLinks = further != NIL;
 	query->targetList =
-		list_make1(makeTargetEntry(reinterpret_cast<Expr *>(for_first_table(key, other)), 1, nullptr, false));
+		list_make1(makeTargetEntry(reinterpret_cast<Expr *>(for_first_table(key, other)), 1, pstrdup("key"), false));
 	return query;
 }
 
-SubPlan *plan_of_keys(PlannerInfo *root, const KeyJoin &join)
+Node *as_sublink(const PlannerInfo *root, const KeyJoin &join)
 {
 	Param *key = makeNode(Param);
 	key->paramkind = PARAM_SUBLINK;
@@ -147,47 +111,105 @@ SubPlan *plan_of_keys(PlannerInfo *root, const KeyJoin &join)
 	in->subLinkType = ANY_SUBLINK;
 	in->testexpr = reinterpret_cast<Node *>(
 		make_opclause(join.op, BOOLOID, false, join.own, &key->xpr, InvalidOid, join.collation));
-	in->subselect = reinterpret_cast<Node *>(query_of_keys(root, join.other, join.key));
+	in->subselect = reinterpret_cast<Node *>(query_of_keys(root, join.other, join.key, join.further));
 	in->location = -1;
-	return castNode(SubPlan, SS_process_sublinks(root, reinterpret_cast<Node *>(in), true));
+	return reinterpret_cast<Node *>(in);
 }
 
-/* How many keys can be fetched in the time that the skipped rows would take (bench/run application-text384). */
-double affordable_keys(const PlannerInfo *root, const RelOptInfo *rel, double share)
-{
-	constexpr double kKeysPerRow = 80, kKeysForPlanning = 1000, kUsualLimit = 10;
-	const double wanted = rows_wanted(root) > 0 ? rows_wanted(root) : kUsualLimit;
-	const double read = share * rel->rows > wanted ? wanted / share : rel->rows;
-	return read * (1 - share) * kKeysPerRow - kKeysForPlanning;
-}
+/* Follows the joins from table to table, and comes to each table once. */
+struct JoinWalk {
+	PlannerInfo *root;
+	Relids searched; /* the table, and those whose current row its search has */
+	Relids seen = searched;
+	bool is_complete = true;
+
+	/* Keeps the most selective join with each other table. False if this one can give no keys. */
+	bool add_join(const EquivalenceClass *equals, const EquivalenceMember *own, const EquivalenceMember *key,
+				  ArenaVector<KeyJoin> &joins) const
+	{
+		const RelOptInfo *rel = table_of_member(root, own), *other = table_of_member(root, key);
+		const Oid op = get_opfamily_member(linitial_oid(equals->ec_opfamilies), own->em_datatype, key->em_datatype,
+										   BTEqualStrategyNumber);
+		if (rel == nullptr || other == nullptr || equals->ec_broken || !can_list_keys(root, other) || !OidIsValid(op) ||
+			(root->qual_security_level > 0 && !get_func_leakproof(get_opcode(op))))
+			return false;
+		const double share = other->rows * restriction_selectivity(root, op, list_make2(own->em_expr, key->em_expr),
+																   equals->ec_collation, static_cast<int>(rel->relid));
+		const KeyJoin join = {own->em_expr, key->em_expr, other, op, equals->ec_collation, share};
+		if (KeyJoin *known = std::ranges::find(joins, other, &KeyJoin::other); known == joins.end())
+			joins.push_back(join);
+		else if (share < known->share)
+			*known = join;
+		return true;
+	}
+
+	/* Leaves out a table without conditions that has a partner for most rows. */
+	ArenaVector<KeyJoin> joins_that_filter(const RelOptInfo *rel)
+	{
+		constexpr double kMostRows = 0.4;
+		auto joins = pg::new_vector<KeyJoin>(), filtering = joins;
+		ListCell *cell, *first, *second;
+		foreach (cell, rel->joininfo)
+			if (const RestrictInfo *condition = lfirst_node(RestrictInfo, cell); condition->is_pushed_down)
+				is_complete &= bms_is_subset(condition->required_relids, searched);
+		foreach (cell, rel->has_eclass_joins ? root->eq_classes : NIL) {
+			const auto *equals = lfirst_node(EquivalenceClass, cell);
+			foreach (first, equals->ec_has_const ? NIL : equals->ec_members) {
+				const auto *own = lfirst_node(EquivalenceMember, first);
+				foreach (second, bms_overlap(own->em_relids, rel->relids) ? equals->ec_members : NIL)
+					if (const auto *key = lfirst_node(EquivalenceMember, second);
+						!key->em_is_child && !bms_is_subset(key->em_relids, seen))
+						is_complete &= add_join(equals, own, key, joins);
+			}
+		}
+		for (const KeyJoin &join : joins)
+			seen = bms_union(seen, join.other->relids);
+		for (KeyJoin &join : joins) {
+			for (const KeyJoin &next : joins_that_filter(join.other)) {
+				join.further = lappend(join.further, as_sublink(root, next));
+				join.share *= std::min(next.share, 1.0);
+			}
+			if (join.other->baserestrictinfo != NIL || join.further != NIL || join.share < kMostRows)
+				filtering.push_back(join);
+		}
+		return filtering;
+	}
+};
 
 } /* namespace */
 
-RestrictInfo *join_key_condition(PlannerInfo *root, const RelOptInfo *rel)
+JoinKeys join_keys(PlannerInfo *root, const RelOptInfo *rel, Relids outer)
 {
-	constexpr double kTuplesPerKey = 5; /* what the planner charges for a key from an index */
-	/* Each partition would plan and fetch the keys again. A row lock may find a newer key than the list has. */
-	if (rel->reloptkind != RELOPT_BASEREL || !rel->has_eclass_joins || root->rowMarks != NIL)
-		return nullptr;
-	const KeyJoin join = most_selective_join(root, rel);
-	const double affordable = affordable_keys(root, rel, join.share);
-	if (join.other == nullptr || join.other->rows > affordable)
-		return nullptr;
-	SubPlan *keys = plan_of_keys(root, join);
-	if (planner_subplan_get_plan(root, keys)->total_cost > affordable * kTuplesPerKey * cpu_tuple_cost)
-		return nullptr;
-	RestrictInfo *condition = make_simple_restrictinfo(root, &keys->xpr);
-	condition->norm_selec = join.share;
-	condition->security_level = root->qual_security_level; /* as the join that it stands for */
-	condition->leakproof = true;
-	return condition;
+	if (bms_membership(root->all_baserels) == BMS_SINGLETON)
+		return {NIL, true};
+	const RelOptInfo *named =
+		IS_OTHER_REL(rel) ? root->simple_rel_array[bms_singleton_member(rel->top_parent_relids)] : rel;
+	if (is_on_nullable_side(root, named))
+		return {};
+	JoinWalk walk = {root, bms_union(named->relids, outer)};
+	const ArenaVector<KeyJoin> joins = walk.joins_that_filter(named);
+	/* A join can skip whole partitions, which a list cannot. A row lock may find a newer key than the list has. */
+	if (!joins.empty() && (rel != named || root->rowMarks != NIL))
+		return {};
+	JoinKeys keys = {NIL, walk.is_complete && enable_nestloop};
+	for (const KeyJoin &join : joins) {
+		auto *subplan = reinterpret_cast<Expr *>(SS_process_sublinks(root, as_sublink(root, join), true));
+		RestrictInfo *condition = make_simple_restrictinfo(root, subplan);
+		condition->norm_selec = std::min(join.share, 1.0);
+		condition->security_level = root->qual_security_level; /* as the join that it stands for */
+		condition->leakproof = true;
+		keys.conditions = lappend(keys.conditions, condition);
+	}
+	return keys;
 }
 
-/* Without policies and barriers, no order of the conditions is prescribed. */
+/* Leakproof conditions may be tested in any order, and none of them is an approximate search. Without policies, no
+ * order is prescribed. */
 bool can_list_keys(const PlannerInfo *root, const RelOptInfo *other)
 {
-	return can_be_read_again(root, other) || (has_repeatable_scan(root, other) && root->qual_security_level == 0 &&
-											  !has_float_operator(all_conditions(other), nullptr));
+	return has_repeatable_scan(root, other) && (!contain_leaked_vars(all_conditions(other)) ||
+												(planner_rt_fetch(other->relid, root)->securityQuals == NIL &&
+												 !has_float_operator(all_conditions(other), nullptr)));
 }
 
 Expr *array_of_keys(PlannerInfo *root, const RelOptInfo *other, Expr *key, int64 most)

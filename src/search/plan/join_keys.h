@@ -11,8 +11,14 @@
 
 namespace vecext::search {
 
-/* That condition for the joined table that keeps the fewest rows. Null if fetching its keys would not pay. */
-RestrictInfo *join_key_condition(PlannerInfo *root, const RelOptInfo *rel);
+struct JoinKeys {
+	List *conditions = NIL; /* such RestrictInfos; a subquery has the keys of its own table's joins too */
+	/* No other join is likely to drop many rows, and all joins can keep the order of the search. */
+	bool are_complete = false;
+};
+
+/* The search runs for each row of the `outer` relations, so it has the conditions of those joins already. */
+JoinKeys join_keys(PlannerInfo *root, const RelOptInfo *rel, Relids outer);
 
 /* Whether array_of_keys() can read the table a second time. */
 bool can_list_keys(const PlannerInfo *root, const RelOptInfo *other);

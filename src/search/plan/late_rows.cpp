@@ -13,7 +13,6 @@ extern "C" {
 #include "search/plan/query_level.h"
 #include "search/plan/reorder_path.h"
 #include "search/plan/rows_wanted.h"
-#include "search/plan/selective_joins.h"
 #include "search/plan/vector_plan.h"
 
 namespace vecext::search {
@@ -128,12 +127,10 @@ void *remote_search_mark(bool rejects_rows)
 	return &marks[rejects_rows];
 }
 
-void add_late_row_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output)
+void add_late_row_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *output)
 {
 	if (cutoff_of(root) != nullptr)
 		return;
-	if (stage == UPPERREL_ORDERED)
-		prefer_sort_after_join(root, input, output);
 	if (stage != UPPERREL_FINAL || !may_reject_rows(root) || !has_path(root, is_ordered_search))
 		return;
 	const bool sorts = sorts_after_limit(root);

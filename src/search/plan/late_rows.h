@@ -24,6 +24,6 @@ bool places_late_rows(PlannerInfo *root);
 void *remote_search_mark(bool rejects_rows);
 
 /* Adds those nodes to the paths of an upper relation. */
-void add_late_row_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, RelOptInfo *output);
+void add_late_row_sorts(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *output);
 
 } /* namespace vecext::search */

@@ -17,7 +17,6 @@ extern "C" {
 
 #include "candidates/source.h"
 #include "search/plan/condition_order.h"
-#include "search/plan/list_lookups.h"
 #include "search/run/key_list.h"
 #include "search/run/list_filter.h"
 
@@ -135,7 +134,9 @@ Expr *cheap_lookup(const PlannerInfo *root, Node *term)
 		return nullptr;
 	SubPlan *lookup = linitial_node(SubPlan, castNode(AlternativeSubPlan, term)->subplans);
 	const Cost of_list = planner_subplan_get_plan(root, hashed_subplan(term))->total_cost;
-	const Cost cost = planner_subplan_get_plan(root, lookup)->total_cost;
+	const Plan *plan = planner_subplan_get_plan(root, lookup);
+	const bool ends_at_first_entry = (IsA(plan, IndexScan) || IsA(plan, IndexOnlyScan)) && plan->qual == NIL;
+	const Cost cost = plan->total_cost / (ends_at_first_entry ? plan->plan_rows : 1);
 	const Cost most = std::max(kMostPages * random_page_cost, of_list / kLookupsPerList);
 	return cost < std::min(of_list, most) ? only_alternative(lookup) : nullptr;
 }
@@ -185,60 +186,15 @@ Expr *with_array_terms(PlannerInfo *root, int relid, Node *condition, List **ter
 	return &any->xpr;
 }
 
-/* Whether a subquery costs more than testing so many rows. PostgreSQL looks those up, or at least fetches the list
- * only if a row needs it. */
-bool has_costly_list(const PlannerInfo *root, Node *condition, double rows)
+/* As `owner = me` implies `owner = me OR key IN (...)`. No row needs the list then. */
+bool is_implied_without_lists(const RelOptInfo *rel, const RestrictInfo *given)
 {
-	constexpr double kTuplesPerRow = 25, kTuplesOfCheapList = 3000;
-	check_stack_depth();
+	List *others = NIL;
 	ListCell *cell;
-	foreach (cell, branches_of(condition))
-		if (has_costly_list(root, static_cast<Node *>(lfirst(cell)), rows))
-			return true;
-	const SubPlan *list = hashed_subplan(condition);
-	if (list == nullptr)
-		return false;
-	Cost of_row = kTuplesPerRow * cpu_tuple_cost;
-	if (cheap_lookup(root, condition) != nullptr) {
-		const SubPlan *lookup = linitial_node(SubPlan, castNode(AlternativeSubPlan, condition)->subplans);
-		if (is_lookup_for_in(root, lookup))
-			return false; /* an ordinary filter would fetch the whole list */
-		of_row += lookup->per_call_cost;
-	}
-	return planner_subplan_get_plan(root, list)->total_cost > rows * of_row + kTuplesOfCheapList * cpu_tuple_cost;
-}
-
-/* All partitions that are read share one list. */
-double rows_for_one_list(const PlannerInfo *root, const RelOptInfo *rel)
-{
-	if (rel->top_parent_relids == nullptr)
-		return rel->tuples;
-	double rows = 0;
-	for (int i = 1; i < root->simple_rel_array_size; i++)
-		if (const RelOptInfo *other = root->simple_rel_array[i];
-			other != nullptr && other->indexlist != NIL && !root->simple_rte_array[i]->inh &&
-			bms_equal(other->top_parent_relids, rel->top_parent_relids))
-			rows += other->tuples;
-	return rows;
-}
-
-/* Not if the other conditions keep few rows, or imply it, as `owner = me` implies `owner = me OR key IN (...)`.
- * A policy is tested before all conditions that are not leakproof, so those spare it no row. */
-bool repays_its_lists(PlannerInfo *root, const RelOptInfo *rel, const RestrictInfo *given)
-{
-	List *others = NIL, *earlier = NIL;
-	ListCell *cell;
-	foreach (cell, rel->baserestrictinfo) {
-		RestrictInfo *other = lfirst_node(RestrictInfo, cell);
-		if (has_list_term(other->clause))
-			continue;
-		others = lappend(others, other);
-		if (other->leakproof || other->security_level <= given->security_level)
-			earlier = lappend(earlier, other);
-	}
-	const double share = clauselist_selectivity(root, earlier, static_cast<int>(rel->relid), JOIN_INNER, nullptr);
-	return !has_costly_list(root, reinterpret_cast<Node *>(given->clause), rows_for_one_list(root, rel) * share) &&
-		   !predicate_implied_by(list_make1(given->clause), others, false);
+	foreach (cell, rel->baserestrictinfo)
+		if (!has_list_term(lfirst_node(RestrictInfo, cell)->clause))
+			others = lappend(others, lfirst(cell));
+	return predicate_implied_by(list_make1(given->clause), others, false);
 }
 
 /* ---- for indexes ---- */
@@ -274,7 +230,7 @@ List *list_conditions(PlannerInfo *root, const RelOptInfo *rel)
 	foreach (cell, rel->baserestrictinfo) {
 		RestrictInfo *given = lfirst_node(RestrictInfo, cell);
 		const bool counts =
-			has_list_term(given->clause) ? repays_its_lists(root, rel, given) : has_fixed_branch(given->clause);
+			has_list_term(given->clause) ? !is_implied_without_lists(rel, given) : has_fixed_branch(given->clause);
 		if (!counts || list_member_ptr(volatile_conditions(root, rel->baserestrictinfo), given))
 			continue;
 		List *terms = NIL;

@@ -20,7 +20,7 @@ struct ListCondition {
 	List *terms;  /* encoded */
 };
 
-/* ListConditions for the relation's own conditions, other than volatile ones and those that would not repay it. */
+/* ListConditions for the relation's own conditions, other than volatile ones and those that the others imply. */
 List *list_conditions(PlannerInfo *root, const RelOptInfo *rel);
 
 /* For a subplan that a join implies, or null if it is no list. All rows pass while a long list is not fetched. */

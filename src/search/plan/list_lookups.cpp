@@ -185,6 +185,11 @@ bool find_searches(Node *node, void *context)
 
 /* ---- its two plans ---- */
 
+bool is_lookup_for_in(const PlannerInfo *root, const SubPlan *lookup)
+{
+	return list_nth_node(PlannerInfo, root->glob->subroots, lookup->plan_id - 1)->parse->stmt_location == kWasIn;
+}
+
 /* Of two plans with equal costs, PostgreSQL takes the later one, which has the list. */
 bool prefer_lists(Node *node, void *root)
 {
@@ -211,11 +216,6 @@ void reserve_lookups(PlannerInfo *root, const RelOptInfo *rel)
 		return;
 	prefer_lists(reinterpret_cast<Node *>(planner_rt_fetch(rel->relid, root)->securityQuals), root);
 	prefer_lists(reinterpret_cast<Node *>(root->parse->jointree), root);
-}
-
-bool is_lookup_for_in(const PlannerInfo *root, const SubPlan *lookup)
-{
-	return list_nth_node(PlannerInfo, root->glob->subroots, lookup->plan_id - 1)->parse->stmt_location == kWasIn;
 }
 
 } /* namespace vecext::search */

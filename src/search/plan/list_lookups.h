@@ -18,7 +18,4 @@ void allow_list_lookups(Query *query);
  * row. Call it for each table before its conditions get their costs. */
 void reserve_lookups(PlannerInfo *root, const RelOptInfo *rel);
 
-/* Whether the statement had IN where this is the first of two alternatives. */
-bool is_lookup_for_in(const PlannerInfo *root, const SubPlan *lookup);
-
 } /* namespace vecext::search */

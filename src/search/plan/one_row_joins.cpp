@@ -1,8 +1,6 @@
 /*
  * one_row_joins.cpp: see one_row_joins.h.
  */
-#include <algorithm>
-
 #include "search/plan/one_row_joins.h"
 
 extern "C" {
@@ -11,8 +9,9 @@ extern "C" {
 #include "optimizer/pathnode.h"
 }
 
-#include "search/plan/search_goal.h"
+#include "search/plan/no_sort.h"
 #include "search/plan/vector_path.h"
+#include "search/plan/vector_plan.h"
 
 namespace vecext::search {
 
@@ -84,14 +83,14 @@ void add_one_row_join(PlannerInfo *root, RelOptInfo *join, RelOptInfo *outer, Re
 		Path *row = outer->cheapest_total_path, *search = exact_search_for(root, goal, outer->relids);
 		if (search == nullptr)
 			return;
-		/* At worst it measures the rows that a sort would, so it need never lose to one. */
-		search->total_cost = std::min(search->total_cost, static_cast<Path *>(linitial(join->pathlist))->total_cost);
-		search->startup_cost = std::min(search->startup_cost, search->total_cost / search->rows);
+		if (filter_of_path(search).knows_all_joins)
+			leave_no_rival(root, inner, search);
 		JoinCostWorkspace costs;
 		initial_cost_nestloop(root, &costs, JOIN_INNER, row, search, extra);
 		NestPath *loop = create_nestloop_path(root, join, JOIN_INNER, &costs, extra, row, search, extra->restrictlist,
 											  search->pathkeys, nullptr);
 		loop->jpath.path.total_cost = search->total_cost + row->startup_cost;
+		loop->jpath.path.rows = search->rows;
 		add_path(join, &loop->jpath.path);
 	}
 }

@@ -178,6 +178,13 @@ List *limit_and_offset(const Query *query)
 	return query->limitOffset != nullptr ? lappend(counts, rows_skipped_by(query->limitOffset)) : counts;
 }
 
+bool may_end_at_outer_limit(PlannerInfo *root)
+{
+	return place_of(root).kind == QueryPlace::Kind::kRelation && root->tuple_fraction > 0 &&
+		   root->parse->limitCount == nullptr && has_limit(root->parent_root->parse) && hands_rows_on(root) &&
+		   bms_membership(root->all_baserels) == BMS_SINGLETON && streams_rows(root) && !aggregates_all_rows(root);
+}
+
 bool reads_first_rows(PlannerInfo *root)
 {
 	return cutoff_of(root) != nullptr || limiting_query(root) != nullptr;

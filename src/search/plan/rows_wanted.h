@@ -24,6 +24,9 @@ List *limit_and_offset(const Query *query);
  * order of query_pathkeys. A cursor is no such end: it may be read to its last row. */
 bool reads_first_rows(PlannerInfo *root);
 
+/* Whether one table is sorted in a subquery, and the level around it filters those rows under a LIMIT. */
+bool may_end_at_outer_limit(PlannerInfo *root);
+
 /* That LIMIT and its OFFSET, where they are known only when the plan is run (LIMIT $1 of a
  * prepared statement), or the LIMIT ALL of this level; else empty. For a cutoff, its counts. */
 List *late_limit(PlannerInfo *root);

@@ -23,6 +23,8 @@ struct SearchGoal {
 	bool may_miss; /* the statement can bear a row that the range misses */
 	Relids outer;  /* relations whose current row the search needs */
 
+	bool has_no_rival; /* see no_sort.h */
+
 	/* Of an inverted index: the condition column && operand, or null. */
 	RestrictInfo *overlap;
 	Expr *overlap_operand;

@@ -9,12 +9,8 @@ extern "C" {
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/pathnode.h"
-#include "utils/plancache.h"
 #include "utils/selfuncs.h"
 }
-
-#include "search/plan/list_conditions.h"
-#include "search/plan/query_level.h"
 
 namespace vecext::search {
 
@@ -26,8 +22,6 @@ constexpr double kDiscount = 0.98;
 /* What the exact strategy costs beyond reading the rows: preparing the search, and
  * for each row a distance and its place in the heap. */
 constexpr double kStartOperators = 50, kRowOperators = 2;
-/* So many rows are sorted in the time that any search takes. */
-constexpr double kFewRows = 100;
 
 /* One that the planner has kept. */
 const Path *known_plain_scan(const RelOptInfo *rel, const DistanceForm &form)
@@ -99,51 +93,6 @@ double share_wanted(PlannerInfo *root, const SearchGoal &goal, double rows)
 	return limit_of_goal(root, goal) != NIL ? 1 : 0;
 }
 
-/* PostgreSQL can only guess the length of a list, and may sort. With a short one the node is about as fast, and with
- * a long one it spares most distances. So it undercuts the other plans, unless another condition keeps few rows. */
-bool depends_on_lists(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &filter)
-{
-	/* At the cost of one whole scan, it would also undercut the sort of a narrow join. */
-	const bool is_comparable = filter.bitmap != nullptr || bms_membership(root->all_baserels) == BMS_SINGLETON;
-	const bool has_own_lists = list_length(filter.lists) > list_length(filter.implied);
-	if (!has_own_lists || !is_comparable || !is_graph_or_lists(goal.form.index) || !goal.ordered)
-		return false;
-	const RelOptInfo *rel = goal.form.index->rel;
-	List *const others = without_lists(filter.lists, rel->baserestrictinfo);
-	return rel->tuples * clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr) >
-		   kFewRows;
-}
-
-/* The same holds for a window whose ends are parameters. PostgreSQL takes it for half a percent of the rows. */
-bool depends_on_parameters(const SearchGoal &goal, const FilterPaths &filter)
-{
-	const RelOptInfo *rel = goal.form.index->rel;
-	constexpr double kLeastShare = 0.1; /* if other conditions reject more, a search costs more than the sort */
-	const double members = bitmap_rows(rel, filter.bitmap);
-	const double few =
-		std::clamp(rel->tuples * DEFAULT_RANGE_INEQ_SEL - 1, kFewRows / 10, kFewRows); /* below that guess */
-	return goal.ordered && members > few && rel->rows >= kLeastShare * members &&
-		   !knows_values(list_delete_ptr(list_copy(rel->baserestrictinfo), goal.condition));
-}
-
-Cost cheapest_scan(PlannerInfo *root, const Path *path)
-{
-	Cost cheapest = sequential_cost(root, path);
-	ListCell *cell;
-	foreach (cell, list_concat_copy(path->parent->pathlist, path->parent->partial_pathlist))
-		if (const auto *other = static_cast<const Path *>(lfirst(cell)); other->param_info == path->param_info)
-			cheapest = std::min(cheapest, other->total_cost);
-	return cheapest;
-}
-
-/* During a load, pending rows can make a sort of the table look cheaper. A forced generic plan would go on sorting
- * after their merge, so there the node costs no more than its own scan of the table. */
-bool outlasts_pending_rows(const PlannerInfo *root, const SearchGoal &goal)
-{
-	return plan_cache_mode == PLAN_CACHE_MODE_FORCE_GENERIC_PLAN && goal.ordered &&
-		   is_graph_or_lists(goal.form.index) && bms_membership(root->all_baserels) == BMS_SINGLETON;
-}
-
 /* Makes a share of the rows cost no more than `most`. The planner interpolates between startup and total. */
 void cap_cost(Path *path, double share, Cost most)
 {
@@ -174,27 +123,9 @@ void cost_search(PlannerInfo *root, Path *path, const SearchGoal &goal, const Fi
 		path->total_cost = std::max(path->total_cost, cost_of_wide_range(goal));
 	if (goal.ranged && share <= 0)
 		path->startup_cost = path->total_cost;
-	if (share <= 0)
-		return;
-	if (filter.bitmap != nullptr)
+	/* If it knows all joins, a search for the first rows competes only with those of other indexes. */
+	if (share > 0 && filter.bitmap != nullptr && !(goal.ordered && filter.knows_all_joins))
 		cap_cost(path, share, exact_cost(filter.bitmap->path.total_cost, path->rows));
-	else if (outlasts_pending_rows(root, goal))
-		cap_cost(path, share, exact_cost(sequential_cost(root, path), path->rows));
-	if (depends_on_lists(root, goal, filter) || depends_on_parameters(goal, filter))
-		cap_cost(path, share, cheapest_scan(root, path) * kDiscount);
-}
-
-/* The node reads no more rows than a scan that answers @@ or && by the same index. */
-void undercut_overlap_scans(Path *path, const SearchGoal &goal)
-{
-	ListCell *cell;
-	foreach (cell, path->parent->pathlist) {
-		const auto *other = static_cast<const Path *>(lfirst(cell));
-		if (other->param_info != path->param_info || !list_member_ptr(indexes_of_path(other), goal.form.index))
-			continue;
-		path->startup_cost = std::min(path->startup_cost, other->startup_cost * kDiscount);
-		path->total_cost = std::min(path->total_cost, other->total_cost * kDiscount);
-	}
 }
 
 void cost_exact_order(PlannerInfo *root, Path *path, const BitmapHeapPath *bitmap)
@@ -234,8 +165,6 @@ void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, con
 		cost_exact_order(root, path, filter.bitmap);
 	else
 		cost_search(root, path, goal, filter);
-	if (goal.overlap != nullptr)
-		undercut_overlap_scans(path, goal);
 }
 
 } /* namespace vecext::search */

@@ -26,6 +26,7 @@ extern "C" {
 #include "search/plan/join_keys.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/missed_rows.h"
+#include "search/plan/no_sort.h"
 #include "search/plan/parallel_lateral.h"
 #include "search/plan/range_estimate.h"
 #include "search/plan/rows_wanted.h"
@@ -310,9 +311,12 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 		goal->may_miss = may_miss;
 		const bool is_exact_if_forced = goal->ranged || is_approximate_inverted(goal->form.index);
 		goal->all_rows = ordering == Ordering::kExact || (ordering == Ordering::kForced && is_exact_if_forced);
-		goal->exact = cutoff != nullptr && cutoff->exact;
+		/* A bound makes a search approximate wherever that does no harm. */
+		const bool ends_outside = ordering == Ordering::kExact && may_end_at_outer_limit(root);
+		goal->exact = (cutoff != nullptr ? cutoff->exact : ends_outside) && !(goal->ranged && may_miss);
+		goal->all_rows &= !goal->exact;
 		goal->outer = rel->lateral_relids;
-		if (is_worth_it(root, rel, *goal, ordering) || (goal->ranged && may_miss))
+		if (goal->exact || is_worth_it(root, rel, *goal, ordering) || (goal->ranged && may_miss))
 			goals = lappend(goals, goal);
 	}
 	foreach (cell, ranges) {
@@ -328,8 +332,9 @@ List *allowed_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes, con
 	return goals;
 }
 
-List *paths_of(PlannerInfo *root, RelOptInfo *rel, const List *goals, RestrictInfo *join_keys = nullptr)
+List *paths_of(PlannerInfo *root, RelOptInfo *rel, const List *goals)
 {
+	const JoinKeys keys = goals != NIL ? join_keys(root, rel, goal_at(list_head(goals))->outer) : JoinKeys{};
 	const FilterPaths *filter = nullptr;
 	const RestrictInfo *served = nullptr;
 	List *paths = NIL;
@@ -337,7 +342,7 @@ List *paths_of(PlannerInfo *root, RelOptInfo *rel, const List *goals, RestrictIn
 	foreach (cell, goals) {
 		if (filter == nullptr || served != goal_at(cell)->overlap) {
 			served = goal_at(cell)->overlap;
-			filter = filter_paths(root, rel, served, join_keys);
+			filter = filter_paths(root, rel, served, keys);
 		}
 		const SearchGoal &goal = *goal_at(cell);
 		const bool is_joined = !bms_is_subset(goal.outer, rel->lateral_relids);
@@ -355,23 +360,20 @@ bool may_search(const PlannerInfo *root, const RelOptInfo *rel)
 		   !is_missed_by_joins(root, rel) && (rel->lateral_relids == nullptr || can_take_outer_rows(rel));
 }
 
-void add_graph_paths(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
+const List *graph_paths(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
 {
 	const List *orders = order_goals(root, indexes);
 	if (orders != NIL && enable_filtered_scan)
 		order_by_window_of_rank(root);
 	const Ordering ordering = ordering_of(root, rel);
 	const List *goals = may_search(root, rel) ? allowed_goals(root, rel, indexes, orders, ordering) : NIL;
-	const bool seeks_nearest = goals != NIL && orders != NIL && ordering == Ordering::kNearest;
-	const List *paths = paths_of(root, rel, goals, seeks_nearest ? join_key_condition(root, rel) : nullptr);
+	const List *paths = paths_of(root, rel, goals);
 	/* A plain scan may end with too few rows, so it stays only where the user has asked for it. */
 	const bool as_in_pgvector = orders == NIL || is_hnsw(goal_at(list_head(orders))->form.index);
 	const bool asked_for = !enable_filtered_scan || (ordering == Ordering::kForced && goals == NIL && as_in_pgvector);
 	if (ordering == Ordering::kExact || !asked_for)
 		remove_plain_scans(root, rel);
-	ListCell *cell;
-	foreach (cell, paths)
-		add_path(rel, static_cast<Path *>(lfirst(cell)));
+	return paths;
 }
 
 /* A bound counts as tight. If it is not, the search costs little more than measuring every row. */
@@ -392,13 +394,11 @@ List *postings_goals(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
 	return goals;
 }
 
-void add_postings_paths(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
+const List *postings_paths(PlannerInfo *root, RelOptInfo *rel, const List *indexes)
 {
 	if (!enable_filtered_scan || !enable_indexscan || (rel->lateral_relids != nullptr && !can_take_outer_rows(rel)))
-		return;
-	ListCell *cell;
-	foreach (cell, paths_of(root, rel, postings_goals(root, rel, indexes)))
-		add_path(rel, static_cast<Path *>(lfirst(cell)));
+		return NIL;
+	return paths_of(root, rel, postings_goals(root, rel, indexes));
 }
 
 } /* namespace */
@@ -422,6 +422,8 @@ void define_filtered_scan()
 void add_search_paths(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte)
 {
 	share_lateral_searches(root, rel, rte);
+	if (rte->inh)
+		keep_order_of_search(root, rel);
 	if (!is_plain_table(rel, rte) || IS_DUMMY_REL(rel))
 		return;
 	add_id_paths(root, rel);
@@ -430,10 +432,12 @@ void add_search_paths(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte)
 	if (!IS_OTHER_REL(rel) && may_search(root, rel))
 		seek_cutoff(root, rel);
 	note_unfit_index(root, rel);
+	const List *paths = NIL;
 	if (const List *indexes = usable_indexes(rel, is_approximate))
-		add_graph_paths(root, rel, indexes);
+		paths = graph_paths(root, rel, indexes);
 	if (const List *indexes = usable_indexes(rel, is_exact_inverted))
-		add_postings_paths(root, rel, indexes);
+		paths = list_concat_copy(paths, postings_paths(root, rel, indexes));
+	offer_searches(root, rel, paths);
 }
 
 void prepare_partition(PlannerInfo *root, RelOptInfo *rel)
@@ -458,6 +462,8 @@ Path *exact_search_for(PlannerInfo *root, SearchGoal goal, Relids outer)
 		add_range_of_order(root, &goal, joined);
 	if (is_exact_inverted(goal.form.index))
 		add_overlap(root, &goal, joined);
+	else if (goal.ranged && may_miss_rows(root, rel))
+		return nullptr; /* a search within the bound need not be exact */
 	return static_cast<Path *>(linitial(paths_of(root, rel, append_goal(NIL, goal))));
 }
 

@@ -6,7 +6,7 @@
  * Vector Search for these goals (search_goal.h), and removes PostgreSQL's plain scans of the
  * index, which end after hnsw.ef_search rows.
  *
- * An inverted index misses no row, so costs alone decide where it is used.
+ * An inverted index of sparse vectors or texts misses no row, so it can serve every order and bound.
  */
 #pragma once
 

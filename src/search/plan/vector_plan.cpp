@@ -101,29 +101,17 @@ uint32 unindexed_that_matter(const RelOptInfo *rel, const RangeTblEntry *rte, co
 
 /* ---- the plan ---- */
 
-/* Rows that pass `tested`, the conditions of the search. A range keeps the share of its reach. */
-double matching_rows(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &goal, List *tested)
+/* The nearest rows pass the range and &&, so only the other conditions of `tested` count as the filter. */
+List *filter_of(const SearchGoal &goal, const List *tested)
 {
-	if (!goal.ranged && goal.outer == nullptr && list_length(tested) == list_length(rel->baserestrictinfo))
-		return rel->rows;
-	List *const others = list_delete_ptr(list_copy(tested), goal.condition);
-	const Selectivity share = clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr);
-	return clamp_row_est(rel->tuples * share * goal.reach);
+	return list_delete_ptr(list_delete_ptr(list_copy(tested), goal.condition), goal.overlap);
 }
 
-/* The same over an inverted index. Its nearest rows pass the range and &&, so only the other conditions count. */
-double matching_candidates(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &goal, List *tested)
-{
-	List *const others = list_delete_ptr(list_delete_ptr(list_copy(tested), goal.condition), goal.overlap);
-	return clamp_row_est(rel->tuples *
-						 clauselist_selectivity(root, others, static_cast<int>(rel->relid), JOIN_INNER, nullptr));
-}
-
-double matches_of(PlannerInfo *root, const SearchGoal &goal, List *tested)
+double matches_of(PlannerInfo *root, const SearchGoal &goal, const List *tested)
 {
 	const RelOptInfo *rel = goal.form.index->rel;
-	return is_hnsw(goal.form.index) ? matching_rows(root, rel, goal, tested)
-									: matching_candidates(root, rel, goal, tested);
+	return clamp_row_est(rel->tuples * clauselist_selectivity(root, filter_of(goal, tested),
+															  static_cast<int>(rel->relid), JOIN_INNER, nullptr));
 }
 
 /* Constant conditions have a node of their own above the scan. */
@@ -176,12 +164,13 @@ FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const Fi
 	const RelOptInfo *rel = goal.form.index->rel;
 	const double nodes = index_rows(root, rel, goal.form.index);
 	QualCost filter;
-	cost_qual_eval(&filter, quals_of(paths, tested).quals, root);
+	cost_qual_eval(&filter, quals_of(paths, filter_of(goal, tested)).quals, root);
 	return {
 		.limit = serves_exists(root, goal) ? 1 : rows_of_goal(root, goal),
 		.ahead = rows_ahead(root),
 		.read = rows_read(root),
 		.rows = std::max(rel->tuples, 1.0),
+		.pages = std::max<double>(rel->pages, 1),
 		.nodes = nodes,
 		.reach = nodes * goal.reach,
 		.matches = matches_of(root, goal, tested),
@@ -205,6 +194,7 @@ SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &g
 		.may_miss = goal.may_miss,
 		.exact = goal.exact,
 		.sorted_above = places_late_rows(root),
+		.knows_values = goal.outer == nullptr && knows_values(filter_of(goal, rel->baserestrictinfo)),
 		.function = get_opcode(goal.form.ordering),
 	};
 }
@@ -335,8 +325,8 @@ List *expressions_of(PlannerInfo *root, const SearchGoal &goal)
 Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, List *tlist, List *clauses,
 					   List *custom_plans)
 {
-	const SearchGoal &goal = *static_cast<const SearchGoal *>(linitial(path->custom_private));
-	const FilterPaths &filter = *static_cast<const FilterPaths *>(lthird(path->custom_private));
+	const SearchGoal &goal = goal_of_path(&path->path);
+	const FilterPaths &filter = filter_of_path(&path->path);
 	List *const recheck = quals_for_recheck(root, clauses);
 	clauses = list_concat_copy(clauses, filter.implied);
 	const List *on_rows = conditions_on_rows(clauses);
@@ -354,20 +344,19 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 	scan->custom_exprs =
 		list_insert_nth(list_copy(lsecond_node(List, path->custom_private)), kTermsExpression, quals.terms);
 	scan->custom_exprs = list_insert_nth(scan->custom_exprs, kRecheckExpression, recheck);
-	scan->custom_private = encode_plan({
+	const ScanFacts facts = {
 		.index = goal.form.index->indexoid,
 		.inverted = !is_hnsw(goal.form.index),
 		.examples = goal.form.examples,
 		.by_cosine = goal.form.by_cosine,
 		.guarded = hides_rows(root),
-		.pages = std::max<double>(rel->pages, 1),
 		.estimates = estimates_of(root, goal, filter, tested),
 		.matches_without_lists = filter.lists != NIL ? matches_of(root, goal, without_lists(filter.lists, tested)) : 0,
 		.spec = spec_of(root, rel, goal),
-		.tests = tests_of(goal, on_rows, order, custom_plans),
-		.bypassable = bypassable_quals(filter, quals.quals),
-		.key_terms = key_terms_of(quals, path->custom_paths),
-	});
+	};
+	scan->custom_private =
+		encode_plan({facts, tests_of(goal, on_rows, order, custom_plans), bypassable_quals(filter, quals.quals),
+					 key_terms_of(quals, path->custom_paths)});
 	ListCell *cell;
 	foreach (cell, custom_plans) /* only what makes the bitmap */
 		scan->custom_plans = lappend(scan->custom_plans, outerPlan(bitmap_scan_at(cell)));
@@ -399,10 +388,19 @@ CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, const Fi
 	return custom;
 }
 
+SearchGoal &goal_of_path(const Path *path)
+{
+	return *static_cast<SearchGoal *>(linitial(reinterpret_cast<const CustomPath *>(path)->custom_private));
+}
+
+const FilterPaths &filter_of_path(const Path *path)
+{
+	return *static_cast<const FilterPaths *>(lthird(reinterpret_cast<const CustomPath *>(path)->custom_private));
+}
+
 IndexOptInfo *index_of_path(const Path *path)
 {
-	return static_cast<const SearchGoal *>(linitial(reinterpret_cast<const CustomPath *>(path)->custom_private))
-		->form.index;
+	return goal_of_path(path).form.index;
 }
 
 bool is_vector_path(const Path *path)

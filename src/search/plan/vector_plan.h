@@ -15,6 +15,8 @@ bool is_vector_path(const Path *path);
 bool is_ordered_graph_path(const Path *path);
 
 /* Of a path that make_vector_path() made. */
+SearchGoal &goal_of_path(const Path *path);
+const FilterPaths &filter_of_path(const Path *path);
 IndexOptInfo *index_of_path(const Path *path);
 
 } /* namespace vecext::search */

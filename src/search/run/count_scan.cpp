@@ -11,8 +11,7 @@ extern "C" {
 #include "utils/ruleutils.h"
 }
 
-#include "inverted/search/matching_rows.h"
-#include "inverted/search/retry.h"
+#include "inverted/search/sources.h"
 #include "pg/heap_reader.h"
 
 namespace vecext::search {

@@ -74,9 +74,10 @@ candidates::Distance distance_to_query(ExactSearch &exact, NullableDatum value)
 	if (value.isnull)
 		return exact.table.order.of_null();
 	FmgrInfo *by_operator = exact.query.by_operator;
+	const Datum whole = exact.table.detoasted(value.value);
 	return exact.table.order.of(by_operator != nullptr
-									? DatumGetFloat8(FunctionCall2(by_operator, value.value, exact.query.value))
-									: hnsw::distance_of_value(exact.graph, exact.table.detoasted(value.value)));
+									? DatumGetFloat8(FunctionCall2(by_operator, whole, exact.query.value))
+									: hnsw::distance_of_value(exact.graph, whole));
 }
 
 /* Keeps a row that passes, whose vector `value` gives. From NULL all distances are NULL. */
@@ -194,17 +195,27 @@ bool can_read_members(const FilteredSearch &search)
 	return search.bitmap.members->lossy_pages == 0 || search.table->relation->rd_tableam->scan_set_tidrange != nullptr;
 }
 
-bool has_few_matches(const ScanQuery &query, double members, double sought)
-{
-	constexpr double kLeastMatchesPerSought = 4;
-	return members - query.rejected_last_time < kLeastMatchesPerSought * sought;
-}
-
 void measure_by_operator(FilteredSearch &search)
 {
 	ScanQuery &query = search.query;
 	query.by_operator = static_cast<FmgrInfo *>(MemoryContextAlloc(search.query_context, sizeof(FmgrInfo)));
 	fmgr_info_cxt(query.spec.function, query.by_operator, search.query_context);
+}
+
+/* Each row is added in a place that was read before. */
+void measure_batch_again(FilteredSearch &search)
+{
+	FilteredTable &table = *search.table;
+	const std::span<const FilteredRow> rows(search.batch.rows.begin(), search.batch.rows.size());
+	search.batch.rows.clear();
+	ExactSearch exact = {
+		search.plan, search.query, nullptr, table, nullptr, search.stats, {search.batch.rows, kMaxSought, true}};
+	for (const FilteredRow row : rows) {
+		CHECK_FOR_INTERRUPTS();
+		if (row.is_version ? table.reader.fetch_version(row.tid, table.probe)
+						   : table.reader.fetch(row.tid, table.probe))
+			keep_exact(exact, table.probe->tts_tid, [&] { return table.stored_value(table.probe); });
+	}
 }
 
 uint32 search_exactly(FilteredSearch &search, uint32 sought, const hnsw::IndexSearch *graph)
@@ -229,11 +240,10 @@ uint32 search_exactly(FilteredSearch &search, uint32 sought, const hnsw::IndexSe
 	return kept;
 }
 
-void search_by_operator(FilteredSearch &search, Strategy strategy)
+void search_by_operator(FilteredSearch &search)
 {
 	constexpr double kGrowth = 4;
 	search.stats.searches++;
-	begin_strategy(search, strategy);
 	measure_by_operator(search);
 	const double sought = std::max(search.query.estimates.limit, kGrowth * search.returned.keys.size());
 	search_exactly(search, static_cast<uint32>(std::min<double>(sought, kMaxSought)), nullptr);

@@ -16,19 +16,17 @@ namespace vecext::search {
  * need not have such scans. */
 bool can_read_members(const FilteredSearch &search);
 
-/* Whether so few of a bitmap's members are likely to pass that any strategy would read most of them. That is fastest in
- * the order of the table. The planner often misjudges further conditions, so this goes by the scan before. */
-bool has_few_matches(const ScanQuery &query, double members, double sought);
-
 /* Sets ScanQuery::by_operator. */
 void measure_by_operator(FilteredSearch &search);
+/* After that: replaces the distances of the batch by the operator's. */
+void measure_batch_again(FilteredSearch &search);
 
 /* After begin_strategy(): fills the batch with the `sought` nearest rows, or with as many as work_mem has room for,
  * because the next batch reads everything anew. Returns that number. Without ScanQuery::by_operator, `graph`
  * measures them. A scan of the table without an order is only begun, in Batch::table_scan. */
 uint32 search_exactly(FilteredSearch &search, uint32 sought, const hnsw::IndexSearch *graph);
 
-/* A whole exact strategy over an inverted index. Each call finds several times the rows that were returned. */
-void search_by_operator(FilteredSearch &search, Strategy strategy);
+/* The same over an inverted index. Each call finds several times the rows that were returned. */
+void search_by_operator(FilteredSearch &search);
 
 } /* namespace vecext::search */

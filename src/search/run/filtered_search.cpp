@@ -12,6 +12,9 @@ extern "C" {
 #include "storage/predicate.h"
 }
 
+#include "search/run/exact_search.h"
+#include "search/run/race.h"
+
 namespace vecext::search {
 
 int filter_strategy = kChooseStrategy;
@@ -74,15 +77,38 @@ bool next_of_table(FilteredSearch &search, TupleTableSlot *slot)
 	return false;
 }
 
+void search_from_nearest(FilteredSearch &search)
+{
+	Chooser &chooser = search.race->chooser;
+	search.race->begin(search.method->prepare());
+	while (!is_exact(chooser.strategy())) {
+		begin_strategy(search, chooser.strategy());
+		const candidates::Stop stop = search.method->walk();
+		search.batch.complete = stop == candidates::Stop::kComplete;
+		if (stop == candidates::Stop::kIncomplete)
+			chooser.give_up();
+		else if (stop != candidates::Stop::kOverBudget)
+			return;
+		Assert(chooser.strategy() > search.strategy);
+	}
+	const bool reads_members = chooser.strategy() == Strategy::kExact && can_read_members(search);
+	begin_strategy(search, reads_members ? Strategy::kExact : Strategy::kTable);
+	note_strategy(search);
+	search.method->measure();
+}
+
 void next_batch(FilteredSearch &search)
 {
+	MemoryContext caller = MemoryContextSwitchTo(search.query_context);
 	if (!search.query.begun) {
 		pgstat_count_index_scan(search.plan.index);
 		PredicateLockRelation(search.plan.index, search.table->snapshot);
 		search.table->order = {search.query.spec.nulls_first, search.query.spec.nan_first};
+		search.race = candidates::create<Race>(search);
 	}
-	MemoryContext caller = MemoryContextSwitchTo(search.query_context);
-	search.method->next_batch();
+	if (!search.query.begun || !search.method->resume())
+		search_from_nearest(search);
+	search.method->finish_batch();
 	MemoryContextSwitchTo(caller);
 	search.query.begun = true;
 	std::make_heap(search.batch.rows.begin(), search.batch.rows.end(), comes_later(search));
@@ -119,12 +145,8 @@ void forget_query(FilteredSearch &search)
 {
 	end_table_scan(search.batch);
 	MemoryContextReset(search.query_context);
-	const bool tested_members =
-		(search.strategy == Strategy::kExact || search.strategy == Strategy::kSteered) && search.plan.rest != nullptr;
-	const uint64 rejected = search.stats.rows_rejected - search.query.rejected_at_start;
 	search.query = {};
-	search.query.rejected_at_start = search.stats.rows_rejected;
-	search.query.rejected_last_time = tested_members ? static_cast<double>(rejected) : 0;
+	search.race = nullptr;
 	search.returned = {};
 	search.returned.keys.init(pg::context_arena(search.query_context), 64);
 	search.batch = {};
@@ -148,26 +170,38 @@ bool next_filtered_row(FilteredSearch &search, TupleTableSlot *slot)
 	return true;
 }
 
+void set_strategy(FilteredSearch &search, Strategy strategy)
+{
+	search.strategy = strategy;
+	search.table->steer(strategy == Strategy::kSteered || strategy == Strategy::kAmong ? search.bitmap.members
+																					   : nullptr);
+}
+
+void note_strategy(FilteredSearch &search)
+{
+	const bool scans_all = search.walks_exactly && !is_exact(search.strategy);
+	search.strategies |= 1U << static_cast<int>(scans_all ? Strategy::kTable : search.strategy);
+}
+
 void begin_strategy(FilteredSearch &search, Strategy strategy)
 {
 	ReturnedRows &returned = search.returned;
 	std::sort(returned.keys.begin(), returned.keys.end());
 	returned.before = returned.keys.size();
-	search.strategy = strategy;
-	search.strategies |= 1U << static_cast<int>(strategy);
+	set_strategy(search, strategy);
 	search.batch.rows.clear();
 	search.batch.complete = false;
 }
 
 void begin_source(FilteredSearch &search, candidates::CandidateSource *source, candidates::LateRows late_rows)
 {
+	note_strategy(search);
 	search.rescorer.begin(source, late_rows);
 	search.batch.rows.clear();
 	search.found = search.rejected = 0;
 }
 
-candidates::Stop take_rows(FilteredSearch &search, candidates::Demand demand, uint64 enough,
-						   const candidates::Budget *budget)
+candidates::Stop take_rows(FilteredSearch &search, candidates::Demand demand, uint64 enough, candidates::Budget *budget)
 {
 	candidates::Rescorer &rescorer = search.rescorer;
 	while (search.found < demand.k) {
@@ -177,19 +211,12 @@ candidates::Stop take_rows(FilteredSearch &search, candidates::Demand demand, ui
 			break;
 		if (rescorer.stop() != candidates::Stop::kNone)
 			return rescorer.stop();
-		if (budget != nullptr && budget->is_spent(effort_of_source(search)))
+		if (budget != nullptr && budget->is_spent({.found = static_cast<uint32>(search.found)}))
 			return candidates::Stop::kOverBudget;
 		demand.found = search.found;
 		rescorer.resume(demand);
 	}
 	return candidates::Stop::kNone;
-}
-
-candidates::Effort effort_of_source(const FilteredSearch &search)
-{
-	const uint64 consumed = search.rescorer.consumed();
-	return {search.rescorer.source()->effort.met + consumed, static_cast<uint32>(search.found), 0,
-			consumed - search.found - search.rejected};
 }
 
 } /* namespace vecext::search */

@@ -37,10 +37,14 @@ void FilteredTable::unpin()
 	reader.unpin();
 }
 
-void FilteredTable::set_filter(ExprState *filter, ExprState *recheck, pg::FilterRows *steering)
+void FilteredTable::set_filter(ExprState *filter, ExprState *recheck)
 {
 	filter_ = filter;
 	recheck_ = recheck;
+}
+
+void FilteredTable::steer(pg::FilterRows *steering)
+{
 	steering_ = steering;
 	if (steering != nullptr)
 		steering->rows.prepare_lookups();
@@ -82,6 +86,17 @@ NullableDatum FilteredTable::value_of(const ItemPointerData &tid)
 		value.value = detoasted(value.value);
 	MemoryContextSwitchTo(caller);
 	return value;
+}
+
+bool FilteredTable::draw_row(BlockNumber blocks)
+{
+	if (!reader.is_heap() || blocks < 2) /* an empty table counts as one page */
+		return false;
+	const BlockNumber block = pg_prng_uint32(&random) % blocks;
+	Page page = reader.lock(block);
+	const OffsetNumber offsets = PageGetMaxOffsetNumber(page);
+	reader.unlock();
+	return offsets > 0 && reader.fetch(pg::tid_at(pg::row_at(block, 1 + pg_prng_uint32(&random) % offsets)), probe);
 }
 
 NullableDatum FilteredTable::stored_value(TupleTableSlot *slot)

@@ -10,6 +10,7 @@
 #include "pg/heap_reader.h"
 
 extern "C" {
+#include "common/pg_prng.h"
 #include "executor/executor.h"
 }
 
@@ -22,12 +23,14 @@ public:
 	void close();
 	void unpin();
 
-	/* For the next source: the conditions of test() without and with a recheck, and the bitmap of may_pass(). Each may
-	 * be null. */
-	void set_filter(ExprState *filter, ExprState *recheck, pg::FilterRows *steering);
+	/* For the next source: the conditions of test() without and with a recheck. Each may be null. */
+	void set_filter(ExprState *filter, ExprState *recheck);
+	/* The bitmap of may_pass(), or null. It can be given while a source runs. */
+	void steer(pg::FilterRows *steering);
 
 	bool may_pass(const ItemPointerData &tid) const override
 	{
+		stats_.bitmap_lookups += steering_ != nullptr;
 		return steering_ == nullptr || steering_->may_have(pg::row_at(tid));
 	}
 	candidates::Verdict test(const ItemPointerData &tid, bool recheck) override;
@@ -46,14 +49,17 @@ public:
 		stats_.rows_rejected += !passed;
 		return passed;
 	}
+	/* Tries to put a random row of the first `blocks` into `probe`. It fails unless the table is a heap. */
+	bool draw_row(BlockNumber blocks);
 	/* The indexed column or expression, as it is stored. Both allocate in the current context. */
 	NullableDatum stored_value(TupleTableSlot *slot);
 	Datum detoasted(Datum value);
 
 	pg::HeapReader reader;
-	TupleTableSlot *probe; /* the row that is tested or measured */
-	ExprContext *context;  /* of conditions and values */
-	AttrNumber column;     /* that is indexed; 0: an expression */
+	pg_prng_state random = {}; /* each query begins with the same seed */
+	TupleTableSlot *probe;     /* the row that is tested or measured */
+	ExprContext *context;      /* of conditions and values */
+	AttrNumber column;         /* that is indexed; 0: an expression */
 	/* Beyond shared buffers, rows that are only measured go through a ring, so that they do not evict the index. */
 	bool is_large = false;
 

@@ -53,6 +53,8 @@ namespace {
 /* Fetching this many keys costs about a tenth of a search. */
 constexpr double kFirstFetch = 512;
 constexpr double kFetchGrowth = 4, kKeysPerLookup = 16;
+/* A row that only a join rejects has been measured and returned. */
+constexpr double kLookupsPerJoinedRow = 2;
 
 /* An execution has no place for an extension's state. So these are listed until their execution's memory is freed. */
 struct SharedList {
@@ -91,7 +93,7 @@ KeyList::KeyList(const ScalarArrayOpExpr *condition, Expr *lookup, PlanState *pa
 	  operand_(ExecInitExpr(static_cast<Expr *>(linitial(condition->args)), parent)),
 	  lookup_(ExecInitQual(lookup != nullptr ? list_make1(lookup) : NIL, parent)), parent_(parent),
 	  type_(get_base_element_type(exprType(static_cast<Node *>(lsecond(condition->args))))),
-	  collation_(condition->inputcollid)
+	  collation_(condition->inputcollid), lets_all_pass_(lookup != nullptr && IsA(lookup, Const))
 {
 	if (IsA(list_, SubPlan)) {
 		SubPlanState *subplan = ExecInitSubPlan(castNode(SubPlan, list_), parent);
@@ -137,14 +139,39 @@ bool KeyList::has_keys_of(const KeyList &other) const
 		   equal(list_, other.list_);
 }
 
+/* A subquery may read a whole table for few keys. */
+double KeyList::fetch_cost(double most) const
+{
+	constexpr double kCostOfLookup = 2; /* in the planner's unit */
+	if (fetched_->slots != nullptr || lookup_ == nullptr)
+		return 0;
+	const Plan *plan = subquery_->plan;
+	const double planned =
+		plan->startup_cost + (plan->total_cost - plan->startup_cost) * std::min(most / plan->plan_rows, 1.0);
+	const double cost = std::max(std::min(most, 2 * length()) / kKeysPerLookup, planned / kCostOfLookup);
+	return most < length() ? 2 * cost : cost; /* the next step reads those keys again */
+}
+
+/* Takes the longest step that costs no more than so many lookups. */
+void KeyList::fetch_within(double lookups)
+{
+	constexpr double kCheap = 2 * kFirstFetch / kKeysPerLookup;
+	double most = std::max(fetched_->limit * kFetchGrowth, kFirstFetch);
+	const double budget =
+		lets_all_pass_ ? lookups * kLookupsPerJoinedRow + (most < length() ? 0 : kCheap) : lookups + kCheap;
+	if (fetched_->slots != nullptr || fetch_cost(most) > budget)
+		return;
+	while (lookup_ != nullptr && most < kFetchGrowth * length() && fetch_cost(most * kFetchGrowth) <= budget)
+		most *= kFetchGrowth;
+	fetch(most);
+}
+
 bool KeyList::matches(ExprContext *context)
 {
-	if (fetched_->slots == nullptr && fetched_->lookups * kKeysPerLookup >= fetched_->limit * kFetchGrowth)
-		fetch(std::max(fetched_->limit * kFetchGrowth, kFirstFetch));
-	if (fetched_->slots == nullptr) {
-		fetched_->lookups++;
+	if (fetched_->slots == nullptr)
+		fetch_within(fetched_->lookups++);
+	if (fetched_->slots == nullptr)
 		return ExecQual(lookup_, context);
-	}
 	if (fetched_->count == 0)
 		return false;
 	bool is_null;
@@ -154,21 +181,17 @@ bool KeyList::matches(ExprContext *context)
 		   fetched_->find_slot(DatumGetUInt32(FunctionCall1Coll(&hash_operand_, collation_, value)), equals).key != 0;
 }
 
-/* A list that seems short gets a bitmap, which needs all its keys. So such an estimate is checked first. If it is far
- * too low, the guess lies midway between the keys fetched and all keys, on a logarithmic scale. */
-double KeyList::share(double key_share)
+double KeyList::share(double key_share, const ExpectedRows &rows)
 {
-	constexpr double kKeysTimesShareOfBitmap = 200;
-	const double expected = subquery_ != nullptr ? subquery_->plan->plan_rows : 0;
-	const bool seems_short = expected * expected * key_share < kKeysTimesShareOfBitmap;
-	fetch(seems_short ? std::max(kFirstFetch, kFetchGrowth * expected) : kFirstFetch);
-	const double known = std::min(length() * key_share, 1.0);
-	return fetched_->slots == nullptr && seems_short ? std::sqrt(known) : known;
+	if (fetched_->limit == 0)
+		fetch_within(lookup_ != nullptr ? std::min(rows.tested, rows.wanted / std::min(length() * key_share, 1.0)) / 2
+										: 0);
+	return std::min(length() * key_share, 1.0);
 }
 
 double KeyList::length() const
 {
-	return fetched_->slots != nullptr ? fetched_->count : std::max(fetched_->limit, subquery_->plan->plan_rows);
+	return fetched_->slots != nullptr ? fetched_->count : std::max(2 * fetched_->limit, subquery_->plan->plan_rows);
 }
 
 Datum KeyList::array()

@@ -8,8 +8,8 @@
  * parameter before it next runs, and has keys of its own from then on. So shared keys never become outdated.
  *
  * A search tests few rows if most rows pass, so a long list can cost more than the search. EXISTS has a second plan
- * that looks up one row's key. With such a lookup, only the start of the list is fetched at first. More is fetched
- * whenever the lookups have cost as much.
+ * that looks up one row's key. With such a lookup, the list is fetched as far as the expected lookups repay. More is
+ * fetched whenever the lookups have cost as much.
  */
 #pragma once
 
@@ -18,6 +18,12 @@
 namespace vecext::search {
 
 struct FetchedKeys;
+
+/* By a search. */
+struct ExpectedRows {
+	double wanted = 0;
+	double tested = 0; /* at most */
+};
 
 /* It lives in the executor's memory. */
 class KeyList {
@@ -28,9 +34,13 @@ public:
 	/* Whether the condition is true of the context's scan tuple. */
 	bool matches(ExprContext *context);
 	/* Estimates the share of the rows that match, from that of one key. */
-	double share(double key_share);
+	double share(double key_share, const ExpectedRows &rows);
 	/* After share(): the number of keys, or an estimate if only some are fetched. */
 	double length() const;
+	/* Of fetching up to `most` keys, in lookups. It is 0 if all are fetched, or if there is no lookup. */
+	double fetch_cost(double most) const;
+	/* Whether rows pass that a join will drop, because its keys are not fetched yet. */
+	bool lets_all_pass() const { return lets_all_pass_ && fetch_cost(1) > 0; }
 	/* The distinct keys other than NULL. The array is valid until they are forgotten. */
 	Datum array();
 
@@ -40,6 +50,7 @@ public:
 private:
 	FetchedKeys *shared_keys() const;
 	bool has_keys_of(const KeyList &other) const;
+	void fetch_within(double lookups);
 	void fetch(double most);
 	bool read_subquery(double most);
 	void read_array();
@@ -50,6 +61,7 @@ private:
 	PlanState *parent_, *subquery_ = nullptr;
 	Bitmapset *parameters_;
 	Oid type_, collation_;
+	bool lets_all_pass_; /* until it is fetched */
 	int16 type_length_;
 	bool type_by_value_;
 	char type_alignment_;

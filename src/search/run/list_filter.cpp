@@ -11,7 +11,6 @@
 #include "search/run/list_filter.h"
 
 #include "candidates/source.h"
-#include "search/run/key_list.h"
 #include "search/run/plan_numbers.h"
 
 namespace vecext::search {
@@ -86,17 +85,17 @@ bool passes_node(FilterNode &node, ExprContext *context)
 }
 
 /* It stops where a test would, because a fixed term may guard a list that would fail. */
-double share_of_node(FilterNode &node, ExprContext *context)
+double share_of_node(FilterNode &node, ExprContext *context, const ExpectedRows &rows)
 {
 	if (node.keys != nullptr)
-		return node.keys->share(node.term.key_share);
+		return node.keys->share(node.term.key_share, rows);
 	if (node.branches == NIL)
 		return node.term.kind == TermPlan::Kind::kFixed ? passes_term(node, context) : node.term.share;
 	check_stack_depth();
 	double undecided = 1;
 	ListCell *cell;
 	foreach (cell, node.branches) {
-		const double share = undecided > 0 ? share_of_node(filter_node_at(cell), context) : 0;
+		const double share = undecided > 0 ? share_of_node(filter_node_at(cell), context, rows) : 0;
 		undecided *= node.is_or ? 1 - share : share;
 	}
 	return node.is_or ? 1 - undecided : undecided;
@@ -149,13 +148,6 @@ ExprState *as_expression(ExprStateEvalFunc evaluate, void *subject)
 	return state;
 }
 
-std::span<PlanState *> parts_of_bitmap(PlanState *bitmap)
-{
-	if (IsA(bitmap, BitmapAndState))
-		return std::span(castNode(BitmapAndState, bitmap)->bitmapplans, castNode(BitmapAndState, bitmap)->nplans);
-	return std::span(castNode(BitmapOrState, bitmap)->bitmapplans, castNode(BitmapOrState, bitmap)->nplans);
-}
-
 void replace_keys(BitmapIndexScanState *node, TiedScan *scan)
 {
 	const auto replace = [&](ExprState *&value, const ScanKeyData *key, bool is_array) {
@@ -191,11 +183,19 @@ void correct_size(FilterNode &term, ExprContext *context, double rows, BitmapSiz
 		size->members = 0;
 		return;
 	}
-	size->members *= share_of_node(term, context) / std::max(term.term.share, 1 / rows);
+	size->members *= share_of_node(term, context, {}) / std::max(term.term.share, 1 / rows);
 	size->keys += term.keys->length() / rows;
+	size->fetch_cost += term.keys->fetch_cost(HUGE_VAL);
 }
 
 } /* namespace */
+
+std::span<PlanState *> parts_of_bitmap(PlanState *bitmap)
+{
+	if (IsA(bitmap, BitmapAndState))
+		return std::span(castNode(BitmapAndState, bitmap)->bitmapplans, castNode(BitmapAndState, bitmap)->nplans);
+	return std::span(castNode(BitmapOrState, bitmap)->bitmapplans, castNode(BitmapOrState, bitmap)->nplans);
+}
 
 List *encode_term(const TermPlan &term)
 {
@@ -307,31 +307,39 @@ bool ListFilter::rescan() const
 	return withheld_keys;
 }
 
-double ListFilter::share() const
+bool ListFilter::lets_all_pass() const
+{
+	ListCell *cell;
+	foreach (cell, terms_)
+		if (const KeyList *keys = filter_node_at(cell).keys; keys != nullptr && keys->lets_all_pass())
+			return true;
+	return false;
+}
+
+double ListFilter::share(const ExpectedRows &rows) const
 {
 	FilterNode all = {};
 	all.branches = quals_;
-	return share_of_node(all, scan_->ps_ExprContext);
+	return share_of_node(all, scan_->ps_ExprContext, rows);
 }
 
 BitmapSize ListFilter::size_of(PlanState *bitmap, double rows) const
 {
 	if (IsA(bitmap, BitmapIndexScanState)) {
-		BitmapSize size = {bitmap->plan->plan_rows / rows, 0, 0};
+		BitmapSize size = {bitmap->plan->plan_rows / rows, 0};
 		ListCell *cell;
 		foreach (cell, terms_of_scan(scans_, bitmap))
 			if (lfirst(cell) != nullptr && filter_node_at(cell).keys != nullptr)
 				correct_size(filter_node_at(cell), scan_->ps_ExprContext, rows, &size);
-		size.members = size.entries = std::min(size.members, 1.0);
+		size.members = std::min(size.members, 1.0);
 		return size;
 	}
 	check_stack_depth();
 	const bool is_or = IsA(bitmap, BitmapOrState);
-	BitmapSize all = {is_or ? 0.0 : 1.0, 0, 0};
+	BitmapSize all = {is_or ? 0.0 : 1.0, 0};
 	for (PlanState *part : parts_of_bitmap(bitmap)) {
 		const BitmapSize size = size_of(part, rows);
 		all.members = is_or ? std::min(all.members + size.members, 1.0) : all.members * size.members;
-		all.entries += size.entries;
 		all.keys += size.keys;
 	}
 	return all;

@@ -12,7 +12,9 @@
  */
 #pragma once
 
-#include "pg/compat.h"
+#include <span>
+
+#include "search/run/key_list.h"
 
 namespace vecext::search {
 
@@ -34,11 +36,14 @@ List *encode_term(const TermPlan &term);
 /* The arguments of AND or OR. Empty for a term. */
 List *branches_of(const void *condition);
 
-/* All are shares of the table's rows. */
+/* Those of BitmapAnd or BitmapOr. */
+std::span<PlanState *> parts_of_bitmap(PlanState *bitmap);
+
+/* The first two are shares of the table's rows. */
 struct BitmapSize {
 	double members;
-	double entries; /* that its index scans read */
-	double keys;    /* of lists, that they look up */
+	double keys;           /* of lists, that its index scans look up */
+	double fetch_cost = 0; /* of the rest of its lists, in lookups; only for a single scan */
 };
 
 constexpr int kNoTerm = -1;
@@ -59,11 +64,13 @@ public:
 	void supply_keys(const List *bitmaps, const List *key_terms);
 	/* True if a bitmap has left out keys because of a fixed term. That term may have changed. */
 	bool rescan() const;
+	/* See KeyList. */
+	bool lets_all_pass() const;
 
 	/* The rest may fetch lists and evaluate fixed terms. */
 
 	/* Of the rows, those that pass all quals with lists. */
-	double share() const;
+	double share(const ExpectedRows &rows) const;
 	/* `rows` are those of the table. */
 	BitmapSize size_of(PlanState *bitmap, double rows) const;
 	/* Whether the OR at this position of the plan's quals has a true branch that reads no column. A bitmap of its

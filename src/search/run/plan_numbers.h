@@ -5,6 +5,9 @@
  */
 #pragma once
 
+#include <cstring>
+#include <type_traits>
+
 #include "pg/compat.h"
 
 extern "C" {
@@ -22,6 +25,23 @@ inline Const *make_number(double number)
 inline double number_at(const List *list, int i)
 {
 	return DatumGetFloat8(static_cast<const Const *>(list_nth(list, i))->constvalue);
+}
+
+/* The same for a structure without pointers. */
+template <class Plain> Const *make_bytes(const Plain &value)
+{
+	static_assert(std::is_trivially_copyable_v<Plain>);
+	auto *bytes = static_cast<bytea *>(palloc(VARHDRSZ + sizeof(Plain)));
+	SET_VARSIZE(bytes, VARHDRSZ + sizeof(Plain));
+	std::memcpy(VARDATA(bytes), &value, sizeof(Plain));
+	return makeConst(BYTEAOID, -1, InvalidOid, -1, PointerGetDatum(bytes), false, false);
+}
+
+template <class Plain> Plain bytes_at(const List *list, int i)
+{
+	Plain value;
+	std::memcpy(&value, VARDATA(DatumGetPointer(list_nth_node(Const, list, i)->constvalue)), sizeof(Plain));
+	return value;
 }
 
 } /* namespace vecext::search */

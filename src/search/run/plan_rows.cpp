@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <numeric>
+#include <optional>
 
 #include "search/run/plan_rows.h"
 
@@ -21,13 +22,6 @@ extern "C" {
 namespace vecext::search {
 
 namespace {
-
-/* A TIDBitmap of so many rows would fit work_mem without becoming lossy. */
-uint32 most_listed_rows()
-{
-	constexpr double kMost = 1 << 20;
-	return static_cast<uint32>(std::min<double>(tbm_calculate_entries(Size{1024} * work_mem), kMost));
-}
 
 /* A radix sort, which skips the bytes that all keys share. */
 void sort_row_keys(ArenaVector<pg::Row> &keys)
@@ -54,128 +48,233 @@ void sort_row_keys(ArenaVector<pg::Row> &keys)
 	pfree(sorted.begin());
 }
 
-/* False if the scan has `most` rows or more. */
-bool list_rows(IndexScanDesc scan, ArenaVector<pg::Row> &keys, double most)
+/* False if the scan has `most` rows or more. EXPLAIN gets the figures of MultiExecProcNode(). */
+bool list_btree_rows(BitmapIndexScanState *node, Relation table, double most, ArenaVector<pg::Row> &rows)
 {
-	if (pg::look_up_array(scan, most, keys))
-		return true;
-	keys.clear();
-	while (keys.size() < most) {
-		CHECK_FOR_INTERRUPTS();
-		const ItemPointerData *tid = index_getnext_tid(scan, ForwardScanDirection);
-		if (tid == nullptr)
-			return true;
-		keys.push_back(pg::row_at(*tid));
-	}
-	return false;
-}
-
-/* Of the rows listed and the rest of the scan. Adds the number of the latter to *rows. */
-TIDBitmap *spill_rows(IndexScanDesc scan, const ArenaVector<pg::Row> &keys, double *rows)
-{
-	TIDBitmap *bitmap = tbm_create(int64{1024} * work_mem, nullptr);
-	for (const pg::Row key : keys) {
-		ItemPointerData tid = pg::tid_at(key);
-		tbm_add_tuples(bitmap, &tid, 1, false);
-	}
-	while (ItemPointerData *tid = index_getnext_tid(scan, ForwardScanDirection)) {
-		CHECK_FOR_INTERRUPTS();
-		tbm_add_tuples(bitmap, tid, 1, false);
-		++*rows;
-	}
-	return bitmap;
-}
-
-/* Frees the bitmap. */
-void take_bitmap(TIDBitmap *bitmap, pg::FilterRows &result)
-{
-	pg::for_each_bitmap_page(bitmap, [&](BlockNumber block, const OffsetNumber *offsets, int count, bool recheck) {
-		CHECK_FOR_INTERRUPTS();
-		if (count < 0) {
-			result.lossy.append(pg::row_at(block, 0));
-			return;
-		}
-		if (recheck)
-			result.recheck.append(pg::row_at(block, 0));
-		pg::Row rows[MaxHeapTuplesPerPage];
-		for (int i = 0; i < count; i++)
-			rows[i] = pg::row_at(block, offsets[i]);
-		result.rows.append(std::span(rows, count));
-	});
-	tbm_free(bitmap);
-}
-
-bool is_small_btree_scan(const PlanState *source, double rows)
-{
-	if (!IsA(source, BitmapIndexScanState))
-		return false;
-	const auto *node = reinterpret_cast<const BitmapIndexScanState *>(source);
-	return node->biss_RelationDesc->rd_rel->relam == BTREE_AM_OID && node->biss_NumArrayKeys == 0 &&
-		   rows < most_listed_rows();
-}
-
-bool read_btree_rows(const PlanBitmap &plan, double budget, pg::FilterRows &result)
-{
-	PlanState *source = plan.source;
-	auto *node = reinterpret_cast<BitmapIndexScanState *>(source);
-	if (source->chgParam != nullptr || (node->biss_NumRuntimeKeys > 0 && !node->biss_RuntimeKeysReady))
-		ExecReScan(source);
-	if (source->instrument != nullptr)
-		InstrStartNode(source->instrument);
+	if (node->ss.ps.instrument != nullptr)
+		InstrStartNode(node->ss.ps.instrument);
 	/* PostgreSQL 18 asserts that a scan has a table if, and only if, it is read row by row. */
 	IndexScanDesc scan = node->biss_ScanDesc;
-	scan->heapRelation = plan.table;
-	auto keys = pg::new_vector<pg::Row>();
-	keys.reserve(1024);
-	const double too_many = too_many_rows(plan, budget);
-	const bool listed = list_rows(scan, keys, std::min<double>(too_many, most_listed_rows()));
-	const bool gives_up = !listed && keys.size() >= too_many;
-	double rows = keys.size();
-	TIDBitmap *bitmap = listed || gives_up ? nullptr : spill_rows(scan, keys, &rows);
-	scan->heapRelation = nullptr;
-	if (source->instrument != nullptr)
-		InstrStopNode(source->instrument, rows);
-	if (gives_up) {
-		ExecReScan(source);
-	} else if (listed) {
-		sort_row_keys(keys);
-		/* VACUUM may have let a new row take the place of one that the scan had met. */
-		result.rows.append({keys.begin(), std::unique(keys.begin(), keys.end())});
-	} else {
-		take_bitmap(bitmap, result);
+	scan->heapRelation = table;
+	rows.clear();
+	for (bool has_ended = pg::look_up_array(scan, most, rows); !has_ended && rows.size() < most;) {
+		CHECK_FOR_INTERRUPTS();
+		const ItemPointerData *tid = index_getnext_tid(scan, ForwardScanDirection);
+		has_ended = tid == nullptr;
+		if (!has_ended)
+			rows.push_back(pg::row_at(*tid));
 	}
-	pfree(keys.begin());
-	return !gives_up;
+	scan->heapRelation = nullptr;
+	if (node->ss.ps.instrument != nullptr)
+		InstrStopNode(node->ss.ps.instrument, rows.size());
+	return rows.size() < most;
 }
 
-TIDBitmap *run_bitmap_plan(PlanState *source)
+/* Whether each key is an operator on a column and one value. */
+bool has_plain_keys(const BitmapIndexScanState *node)
 {
-	Node *bitmap = MultiExecProcNode(source);
-	if (bitmap == nullptr || !IsA(bitmap, TIDBitmap))
-		elog(ERROR, "unrecognized result from subplan");
-	return reinterpret_cast<TIDBitmap *>(bitmap);
+	const auto is_plain = [&](const ScanKeyData &key) {
+		return key.sk_flags == 0 && node->biss_RelationDesc->rd_index->indkey.values[key.sk_attno - 1] > 0;
+	};
+	return node->biss_NumArrayKeys == 0 && RelationGetIndexPredicate(node->biss_RelationDesc) == NIL &&
+		   std::all_of(node->biss_ScanKeys, node->biss_ScanKeys + node->biss_NumScanKeys, is_plain);
+}
+
+/* The planner gives an index only operators that may see rows before the policies. */
+bool probe_passes_keys(BitmapIndexScanState *node, FilteredTable &table)
+{
+	MemoryContext caller = MemoryContextSwitchTo(table.value_context);
+	bool passes = true, is_null = false;
+	for (int i = 0; passes && i < node->biss_NumScanKeys; i++) {
+		ScanKeyData &key = node->biss_ScanKeys[i];
+		const Datum value =
+			slot_getattr(table.probe, node->biss_RelationDesc->rd_index->indkey.values[key.sk_attno - 1], &is_null);
+		fmgr_info_set_expr(static_cast<Node *>(list_nth(castNode(BitmapIndexScan, node->ss.ps.plan)->indexqual, i)),
+						   &key.sk_func);
+		passes = !is_null && DatumGetBool(FunctionCall2Coll(&key.sk_func, key.sk_collation, value, key.sk_argument));
+	}
+	MemoryContextReset(MemoryContextSwitchTo(caller));
+	return passes;
+}
+
+/* Budgets are in rows of a B-tree. */
+struct BitmapReader {
+	/* The rows of a plan. */
+	struct Part {
+		double count;      /* at most, or an estimate */
+		TIDBitmap *bitmap; /* null: they are in `listed` */
+	};
+
+	FilteredSearch &search;
+	const FilterEstimates &table;
+	ArenaVector<pg::Row> listed = pg::new_vector<pg::Row>();
+	bool has_left_out = false;
+
+	/* Draws enough rows to tell whether there are more than `most`, unless that costs as much as those would. */
+	double sample_rows(BitmapIndexScanState *node, double expected, double most) const
+	{
+		constexpr double kHitsAtMost = 3, kRowsPerDraw = 30, kLeastDraws = 16, kEnoughHits = 6;
+		const double draws = std::max(std::min(kHitsAtMost * table.rows / most, most / kRowsPerDraw), kLeastDraws);
+		Sample sample;
+		for (int i = 0; i < draws && sample.hits < kEnoughHits; i++)
+			if (search.table->draw_row(static_cast<BlockNumber>(table.pages)))
+				sample.add(probe_passes_keys(node, *search.table));
+		return sample.correct(expected, table.rows);
+	}
+
+	std::optional<Part> read_scan(BitmapIndexScanState *node, double most)
+	{
+		constexpr double kRowsPerKey = 3, kRowsPerLookup = 40, kRowsPerHashed = 1.25;
+		/* A TIDBitmap of so many rows would fit work_mem without becoming lossy. */
+		const double room = std::min<double>(tbm_calculate_entries(Size{1024} * work_mem), 1 << 20);
+		const BitmapSize size = search.bitmap.lists->size_of(&node->ss.ps, search.query.estimates.rows);
+		double expected = size.members * table.rows;
+		if (size.keys * table.rows * kRowsPerKey + size.fetch_cost * kRowsPerLookup > most)
+			return std::nullopt;
+		ExecReScan(&node->ss.ps);
+		if (node->biss_RelationDesc->rd_rel->relam == BTREE_AM_OID && node->biss_NumArrayKeys == 0) {
+			if (list_btree_rows(node, search.table->relation, std::min(most, room), listed))
+				return Part{static_cast<double>(listed.size()), nullptr};
+			expected = std::max<double>(expected, listed.size());
+			ExecReScan(&node->ss.ps);
+		} else if (const bool is_guess = !search.query.spec.knows_values || expected * kRowsPerHashed > most;
+				   is_guess && most < table.rows * kRowsPerHashed && has_plain_keys(node)) {
+			expected = sample_rows(node, expected, most / kRowsPerHashed);
+		}
+		if (expected * kRowsPerHashed > most)
+			return std::nullopt;
+		return Part{expected, reinterpret_cast<TIDBitmap *>(MultiExecProcNode(&node->ss.ps))};
+	}
+
+	TIDBitmap *as_bitmap(const Part &part) const
+	{
+		if (part.bitmap != nullptr)
+			return part.bitmap;
+		TIDBitmap *bitmap = tbm_create(int64{1024} * work_mem, nullptr);
+		for (const pg::Row row : listed) {
+			ItemPointerData tid = pg::tid_at(row);
+			tbm_add_tuples(bitmap, &tid, 1, false);
+		}
+		return bitmap;
+	}
+
+	/* A union needs all of its parts, and an intersection any. A further part must spare as much as it costs. */
+	std::optional<Part> combine(std::span<PlanState *> plans, bool is_union, double most)
+	{
+		constexpr double kRowsPerRecheck = 12;
+		Part all = {0, nullptr};
+		for (PlanState *plan : plans) {
+			const double worth = all.bitmap != nullptr ? std::min(2 * most, kRowsPerRecheck * all.count) : most;
+			const std::optional<Part> part = read(plan, is_union ? most - all.count : worth);
+			has_left_out |= !part;
+			if (!part && is_union) {
+				if (all.bitmap != nullptr)
+					tbm_free(all.bitmap);
+				return std::nullopt;
+			}
+			if (part && all.bitmap == nullptr) {
+				all = {part->count, as_bitmap(*part)};
+			} else if (part) {
+				TIDBitmap *bitmap = as_bitmap(*part);
+				(is_union ? tbm_union : tbm_intersect)(all.bitmap, bitmap);
+				tbm_free(bitmap);
+				all.count = is_union ? all.count + part->count : std::min(all.count, part->count);
+			}
+		}
+		return all.bitmap != nullptr ? std::optional(all) : std::nullopt;
+	}
+
+	/* Changed parameters are only handed down. A rescan of all parts would fetch lists that may not be needed. */
+	std::optional<Part> read(PlanState *plan, double most)
+	{
+		check_stack_depth();
+		if (IsA(plan, BitmapIndexScanState))
+			return most > 0 ? read_scan(castNode(BitmapIndexScanState, plan), most) : std::nullopt;
+		for (PlanState *part : parts_of_bitmap(plan))
+			UpdateChangedParamSet(part, plan->chgParam);
+		bms_free(std::exchange(plan->chgParam, nullptr));
+		if (plan->instrument != nullptr)
+			InstrStartNode(plan->instrument);
+		const std::optional<Part> all = combine(parts_of_bitmap(plan), IsA(plan, BitmapOrState), most);
+		if (plan->instrument != nullptr)
+			InstrStopNode(plan->instrument, 0);
+		return all;
+	}
+
+	void move_into(pg::FilterRows &result, const Part &part)
+	{
+		if (part.bitmap == nullptr) {
+			sort_row_keys(listed);
+			/* VACUUM may have let a new row take the place of one that the scan had met. */
+			result.rows.append({listed.begin(), std::unique(listed.begin(), listed.end())});
+			return;
+		}
+		pg::for_each_bitmap_page(part.bitmap,
+								 [&](BlockNumber block, const OffsetNumber *offsets, int count, bool recheck) {
+									 CHECK_FOR_INTERRUPTS();
+									 if (count < 0)
+										 return result.lossy.append(pg::row_at(block, 0));
+									 if (recheck || has_left_out)
+										 result.recheck.append(pg::row_at(block, 0));
+									 pg::Row rows[MaxHeapTuplesPerPage];
+									 for (int i = 0; i < count; i++)
+										 rows[i] = pg::row_at(block, offsets[i]);
+									 result.rows.append(std::span(rows, count));
+								 });
+		tbm_free(part.bitmap);
+	}
+};
+
+/* Payload indexes are asked directly, unless a policy must come before the filter. */
+bool read_plan(FilteredSearch &search, const FilterEstimates &table, double budget)
+{
+	PlanBitmap &bitmap = search.bitmap;
+	pg::FilterRows rows;
+	bitmap.listed =
+		search.plan.guarded ? pg::Listed::kUnable : pg::list_rows({bitmap.scan, bitmap.source, budget, rows});
+	bitmap.has_whole_filter = bitmap.listed == pg::Listed::kByWholeFilter;
+	if (bitmap.listed == pg::Listed::kTooCostly && !std::isinf(budget))
+		return false;
+	if (bitmap.listed < pg::Listed::kByPart) {
+		BitmapReader reader = {search, table};
+		reader.listed.reserve(1024);
+		/* As the executor runs its nodes: what a scan keeps for its next run must last. */
+		MemoryContextSwitchTo(bitmap.source->state->es_query_cxt);
+		const std::optional<BitmapReader::Part> part = reader.read(bitmap.source, budget / TableCosts::kListedRow);
+		MemoryContextSwitchTo(bitmap.context);
+		if (part)
+			reader.move_into(rows, *part);
+		pfree(reader.listed.begin());
+		if (!part)
+			return false;
+		bitmap.has_whole_filter = search.plan.rest == nullptr && !reader.has_left_out;
+	}
+	rows.finish();
+	uint64 pages = rows.lossy_pages;
+	BlockNumber last = InvalidBlockNumber;
+	rows.rows.for_each([&](pg::Row row) { pages += std::exchange(last, pg::block_of(row)) != pg::block_of(row); });
+	bitmap.pages = static_cast<double>(pages);
+	bitmap.has_whole_filter &= rows.lossy_pages == 0;
+	bitmap.members = candidates::create<pg::FilterRows>(rows);
+	return true;
 }
 
 } /* namespace */
 
-/* A generic plan expects 0.5 % of the rows in any range. A row's cost includes its use afterwards. */
-double too_many_rows(const PlanBitmap &plan, double budget)
+bool make_bitmap(FilteredSearch &search, const FilterEstimates &table, double budget)
 {
-	constexpr double kFarMore = 8, kNanosecondsPerRow = 160;
-	return std::max(kFarMore * plan.expected_rows, budget / kNanosecondsPerRow);
-}
-
-bool read_plan_rows(const PlanBitmap &plan, double budget, pg::FilterRows &result)
-{
-	/* As the executor runs its nodes: what a scan keeps for its next run must last. */
-	MemoryContext caller = MemoryContextSwitchTo(plan.source->state->es_query_cxt);
-	bool is_complete = true;
-	if (is_small_btree_scan(plan.source, plan.expected_rows))
-		is_complete = read_btree_rows(plan, budget, result);
-	else
-		take_bitmap(run_bitmap_plan(plan.source), result);
+	PlanBitmap &bitmap = search.bitmap;
+	Assert(bitmap.members == nullptr && bitmap.plans != NIL);
+	MemoryContext caller = MemoryContextSwitchTo(bitmap.context);
+	ListCell *cell;
+	foreach (cell, bitmap.plans) {
+		MemoryContextReset(bitmap.context);
+		bitmap.source = static_cast<PlanState *>(lfirst(cell));
+		if (read_plan(search, table, budget))
+			break;
+	}
 	MemoryContextSwitchTo(caller);
-	return is_complete;
+	return bitmap.members != nullptr;
 }
 
 } /* namespace vecext::search */

@@ -1,8 +1,11 @@
 /*
- * plan_rows.h: runs the bitmap plan below a Vector Search, and collects its rows.
+ * plan_rows.h: runs a bitmap plan below a Vector Search within a budget, and collects its rows.
  *
- * A TIDBitmap hashes, sorts and decodes an entry for each page. Where few rows match, that is an entry
- * for each row, and takes longer than the search. So a small scan of one B-tree does without it.
+ * A B-tree stops when its budget is spent. Other indexes cannot stop, so their conditions are first tried on random
+ * rows. An intersection leaves out the parts that are too large, and the rows are rechecked instead.
+ *
+ * A TIDBitmap hashes, sorts and decodes an entry for each page. Where few rows match, that is an entry for each row,
+ * and takes longer than the search. So a scan of one B-tree does without it.
  */
 #pragma once
 
@@ -10,11 +13,8 @@
 
 namespace vecext::search {
 
-/* Fills an empty `result` as MultiExecProcNode() fills a bitmap, with the same figures for EXPLAIN.
- * False if a B-tree has far more rows than expected, and too many for `budget` nanoseconds. It can then run again. */
-bool read_plan_rows(const PlanBitmap &plan, double budget, pg::FilterRows &result);
-
-/* The number of rows at which that gives up. */
-double too_many_rows(const PlanBitmap &plan, double budget);
+/* Sets search.bitmap from the first of its plans that needs no more than `budget` nanoseconds, which may be infinite.
+ * False if there is none. `table` has the rows and pages of today. */
+bool make_bitmap(FilteredSearch &search, const FilterEstimates &table, double budget);
 
 } /* namespace vecext::search */

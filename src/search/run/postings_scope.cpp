@@ -30,7 +30,6 @@ PostingsScope scope_of(const ScanQuery &query, const inverted::CandidateStream &
 	scope.max_distance = candidates::kInfinity;
 	if (query.is_null)
 		return scope;
-	scope.only_common = stream.operand() != inverted::OverlapOperand::kOther;
 	scope.overlap_is_query = stream.operand() == inverted::OverlapOperand::kAllTerms;
 	if (spec.ranged)
 		narrow_by_range(scope, query, stream.similarity());

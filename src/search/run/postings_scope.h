@@ -5,14 +5,13 @@
  */
 #pragma once
 
-#include "inverted/search/candidates.h"
+#include "inverted/search/sources.h"
 #include "search/run/search_state.h"
 
 namespace vecext::search {
 
 struct PostingsScope {
 	double max_distance;   /* no row beyond it passes; infinite without a bound */
-	bool only_common;      /* no row passes that shares no element with the query */
 	bool overlap_is_query; /* the operand of && has exactly the query's indices */
 	/* Whether such distances are wanted before the stream comes to them. */
 	bool needs_null_early, needs_nan_early;

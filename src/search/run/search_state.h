@@ -9,10 +9,14 @@
 #include <limits>
 
 #include "candidates/rescorer.h"
+#include "search/run/chooser.h"
 #include "search/run/filtered_table.h"
-#include "search/run/strategy_choice.h"
+#include "search/run/list_filter.h"
 
 namespace vecext::search {
+
+/* Rows that a batch seeks at most. */
+constexpr uint32 kMaxSought = 1U << 28;
 
 /* Where rows without a distance stand, and what else of the plan a search must
  * know. */
@@ -28,8 +32,15 @@ struct SearchSpec {
 	bool may_miss;        /* then: whether a range may be walked all the same (missed_rows.h) */
 	bool exact;           /* only the first rows are read, but they must be those of a sort */
 	bool sorted_above;    /* a row that is found late may come out of order (late_rows.h) */
+	bool knows_values;    /* the planner had those of the filter, and no parameters */
 	Oid function;         /* of the distance operator */
 };
+
+/* Whether the statement asks for all rows, of which none may be missing. */
+inline bool needs_every_row(const SearchSpec &spec)
+{
+	return spec.all_rows && !(spec.ranged && spec.may_miss);
+}
 
 using candidates::DistanceRank;
 
@@ -53,7 +64,6 @@ struct SearchPlan {
 	Relation index;
 	bool examples, by_cosine, guarded; /* see VectorScanPlan */
 	bool returns_distance;
-	double pages;         /* of the table, as the planner saw it; at least 1 */
 	ExprState *quals;     /* the conditions on rows; null: there are none */
 	ExprState *filter;    /* those that not all rows of the index pass; null: there are none */
 	ExprState *rest;      /* those that the bitmap leaves; null: none */
@@ -62,15 +72,17 @@ struct SearchPlan {
 
 /* The rows that may pass, by other indexes. */
 struct PlanBitmap {
-	PlanState *source; /* null: there is none */
-	double expected_rows;
+	List *plans; /* the PlanStates that can make it for this query, the likely cheapest first */
+	const ListFilter *lists;
 	ScanState *scan;
-	Relation table;
 	MemoryContext context;
-	pg::FilterRows *members; /* null until a choice asks for them */
-	pg::Listed listed;       /* whether payload indexes gave them without `source` */
-	double last_count;       /* for EXPLAIN; negative: none was made */
-	double given_up_count;   /* a guess for the last one, if that was too large to be finished; else 0 */
+
+	pg::FilterRows *members; /* null until the chooser has got them */
+	PlanState *source;       /* of the members */
+	pg::Listed listed;       /* whether payload indexes gave them without running `source` */
+	double pages;            /* that have members */
+	bool has_whole_filter;
+	double last_count; /* for EXPLAIN; negative: none was made */
 };
 
 /* What one (re)scan asks for. */
@@ -83,8 +95,6 @@ struct ScanQuery {
 	NullableDatum overlap;
 	SearchSpec spec;
 	FilterEstimates estimates;
-	uint64 rejected_at_start;  /* SearchStats::rows_rejected */
-	double rejected_last_time; /* by the scan before, if that tested further conditions on a bitmap's rows; else 0 */
 
 	/* Set by the first batch. */
 	bool drops_late_rows;  /* those that are found after a farther one was returned */
@@ -124,11 +134,29 @@ struct Batch {
 	TableScanDesc table_scan;      /* if not null, rows come from it as it goes on */
 };
 
-/* What differs between the kinds of index: the choice of a strategy, and the sources that serve it. */
+/* What an index can do for a search from the nearest row. */
+struct WalkOffer {
+	candidates::IndexCosts costs;
+	double sought;                /* rows */
+	bool misses_rows;             /* that are wanted, so only an exact strategy is right */
+	bool is_never_dearer = false; /* than the table, without a filter */
+};
+
+/* What differs between the kinds of index. Each batch starts in the query's memory context, and a method may switch to
+ * another. */
 class SearchMethod {
 public:
-	/* Adds rows to the empty batch, and may set `complete`. It starts in the query's memory context, and may switch to another. */
-	virtual void next_batch() = 0;
+	/* Begins a search from the nearest row. One of the next two follows, with FilteredSearch::strategy set. */
+	virtual WalkOffer prepare() = 0;
+	/* Opens a source, and may add its first rows to the batch. Another strategy follows Stop::kOverBudget and
+	 * Stop::kIncomplete. */
+	virtual candidates::Stop walk() = 0;
+	/* Fills the batch by an exact strategy. */
+	virtual void measure() = 0;
+	/* Fills the next batch from the same source. False if a new search must do that. */
+	virtual bool resume() = 0;
+	virtual void finish_batch() {}
+
 	/* The operator's result for a row of the batch, to the last bit. False if only the operator can tell. */
 	virtual bool operator_result(const FilteredRow &row, double *distance) const
 	{
@@ -142,6 +170,8 @@ public:
 protected:
 	~SearchMethod() = default;
 };
+
+class Race;
 
 struct FilteredSearch {
 	/* Until the plan node ends. */
@@ -159,9 +189,11 @@ struct FilteredSearch {
 	ScanQuery query;
 	ReturnedRows returned;
 	Batch batch;
+	Race *race; /* null before the first batch */
 
 	/* Until another strategy or source takes over. */
 	Strategy strategy;
+	bool walks_exactly; /* by certain bounds of all rows, which EXPLAIN calls "exact over table" */
 	candidates::Rescorer rescorer;
 	uint64 found, rejected;                                     /* rows of the source, by the filter */
 	candidates::Candidate group[pg::HeapReader::kPrefetchRows]; /* that are being tested */

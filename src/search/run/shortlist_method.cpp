@@ -1,46 +1,44 @@
 /*
- * shortlist_method.cpp: see shortlist_method.h.
+ * shortlist_method.cpp: Vector Search over an inverted index of multivectors or dense vectors.
+ *
+ * The filter is applied before the candidates are counted, so recall does not fall with the share of rows that pass.
+ * A bitmap only saves time. A range takes the nearest rows until one fails its bound.
  */
 #include <algorithm>
 #include <cmath>
 
-#include "search/run/shortlist_method.h"
-
+#include "inverted/search/sources.h"
 #include "search/run/exact_search.h"
 #include "search/run/explain_lines.h"
 #include "search/run/filtered_search.h"
-#include "search/run/table_probes.h"
+#include "search/run/race.h"
 
 namespace vecext::search {
 
-void ShortlistMethod::next_batch()
-{
-	if (!search_.query.begun) {
-		seeks_nan_ = false;
-		begin(choose_strategy());
-	} else if (is_exact(search_.strategy)) {
-		begin(search_.strategy);
-	} else if (const candidates::Stop stop = take_one_row(search_, nullptr); stop == candidates::Stop::kOverBudget) {
-		begin(search_.bitmap.source != nullptr ? choose_with_bitmap(search_.strategy == Strategy::kSteered)
-											   : Strategy::kTable);
-	} else if (stop != candidates::Stop::kNone) {
-		end_numbers();
-	} else if (search_.query.spec.ranged) {
-		apply_bound();
-	}
-}
+namespace {
 
-void ShortlistMethod::explain(ExplainState *es) const
-{
-	explain_strategies(search_, index_part_, es);
-	if (search_.plan.guarded)
-		return;
-	explain_bitmap(search_.bitmap, es);
-	explain_work(es);
-	explain_rows_read(search_, es);
-}
+class ShortlistMethod final : public SearchMethod {
+public:
+	ShortlistMethod(FilteredSearch &search, inverted::ValueKind kind) : search_(search), kind_(kind) {}
 
-/* A source that replaces another one gives the rows again that were returned. */
+	WalkOffer prepare() override;
+	candidates::Stop walk() override;
+	void measure() override { search_by_operator(search_); }
+	bool resume() override;
+	void explain(ExplainState *es) const override;
+
+private:
+	double rows_wanted() const;
+	void apply_bound();
+	void end_numbers();
+
+	FilteredSearch &search_;
+	inverted::ValueKind kind_;
+	const inverted::ShortlistSearch *source_ = nullptr;
+	bool seeks_nan_ = false; /* the rows with a distance have ended */
+};
+
+/* Of the first batch. A source that replaces another one gives the rows again that were returned. */
 double ShortlistMethod::rows_wanted() const
 {
 	constexpr double kWithoutLimit = 4 * inverted::kUsualShortlistRows;
@@ -51,61 +49,35 @@ double ShortlistMethod::rows_wanted() const
 	return std::min<double>(std::max(rows, 2.0 * search_.returned.keys.size()), kMaxSought);
 }
 
-Strategy ShortlistMethod::choose_strategy()
+WalkOffer ShortlistMethod::prepare()
 {
-	const auto forced = static_cast<Strategy>(filter_strategy);
-	const bool measures_all = search_.query.spec.exact || needs_every_row() || is_exact(forced);
-	if (search_.bitmap.source == nullptr || forced == Strategy::kTable) {
-		if (measures_all)
-			return Strategy::kTable;
-		return search_.plan.filter != nullptr ? Strategy::kLazy : Strategy::kGraph;
-	}
-	if (measures_all || forced == Strategy::kSteered)
-		return choose_with_bitmap(measures_all);
-	if (forced == Strategy::kLazy || !bitmap_pays())
-		return Strategy::kLazy;
-	const bool is_large = search_.bitmap.members == nullptr && !fill_bitmap_unless_large(search_);
-	return is_large && !bitmap_pays() ? Strategy::kLazy : choose_with_bitmap(false);
+	const ScanQuery &query = search_.query;
+	seeks_nan_ = false;
+	const bool misses_rows = inverted::is_dense(kind_) ? needs_every_row(query.spec) ||
+															 std::isinf(inverted::search_effort(search_.plan.index))
+													   : query.spec.all_rows || query.estimates.limit <= 0;
+	const double sought = query.spec.ranged && query.estimates.limit <= 0 ? kMaxSought : rows_wanted();
+	return {inverted::shortlist_costs(kind_, {query.value, query.is_null}, search_.plan.examples,
+									  search_.race->chooser.known().nodes, sought, *search_.table),
+			sought, misses_rows || query.spec.exact || is_exact(static_cast<Strategy>(filter_strategy))};
 }
 
-Strategy ShortlistMethod::choose_with_bitmap(bool measures_all)
-{
-	PlanBitmap &bitmap = search_.bitmap;
-	if (bitmap.members == nullptr)
-		fill_bitmap(bitmap);
-	bitmap.last_count = bitmap.members->count(search_.query.estimates.rows / search_.plan.pages);
-	const bool is_forced = static_cast<Strategy>(filter_strategy) == Strategy::kSteered;
-	if (!measures_all && (is_forced || !are_few_members(bitmap.last_count)))
-		return Strategy::kSteered;
-	return can_read_members(search_) ? Strategy::kExact : Strategy::kTable;
-}
-
-void ShortlistMethod::begin(Strategy strategy)
-{
-	if (is_exact(strategy))
-		search_by_operator(search_, strategy);
-	else
-		open_source(strategy);
-}
-
-void ShortlistMethod::open_source(Strategy strategy)
+candidates::Stop ShortlistMethod::walk()
 {
 	const SearchPlan &plan = search_.plan;
 	ScanQuery &query = search_.query;
-	pg::FilterRows *steering = strategy == Strategy::kSteered ? search_.bitmap.members : nullptr;
+	const pg::FilterRows *steering = search_.strategy == Strategy::kSteered ? search_.bitmap.members : nullptr;
 	/* A bound on the distance from another query is a filter like any other. */
 	ExprState *filter = plan.on_result != nullptr && !query.spec.ranged ? plan.quals : plan.filter;
-	search_.table->set_filter(filter, nullptr, steering);
+	search_.table->set_filter(filter, nullptr);
 	query.drops_late_rows = query.spec.ordered && !query.spec.sorted_above && !seeks_nan_;
-	begin_strategy(search_, strategy);
-	before_ = search_.stats;
 	const inverted::ShortlistOptions options = {
 		.wanted = static_cast<uint64>(std::ceil(rows_wanted())),
 		.order = {(query.spec.unindexed & candidates::kNullRows) != 0, query.spec.nan_first || seeks_nan_},
 		.is_filtered = filter != nullptr,
-		.few_pass = steering != nullptr && few_pass(),
-		.many_fail = filter != nullptr && (steering == nullptr || plan.rest != nullptr || steering->lossy_pages > 0),
-		.budget = filter_strategy == kChooseStrategy && !seeks_nan_ ? this : nullptr,
+		.few_pass = steering != nullptr && search_.bitmap.last_count <= search_.race->chooser.situation().index.needed,
+		.many_fail = filter != nullptr && (steering == nullptr || !search_.bitmap.has_whole_filter),
+		.budget = seeks_nan_ ? nullptr : search_.race,
 		.max_distance = max_distance_of(query),
 		.by_examples = plan.examples ? query.spec.function : InvalidOid,
 		.by_cosine = plan.by_cosine,
@@ -114,6 +86,20 @@ void ShortlistMethod::open_source(Strategy strategy)
 																		options, *search_.table, search_.stats);
 	begin_source(search_, source, candidates::LateRows::kKeep);
 	source_ = source;
+	return candidates::Stop::kNone;
+}
+
+bool ShortlistMethod::resume()
+{
+	const candidates::Stop stop =
+		is_exact(search_.strategy) ? candidates::Stop::kOverBudget : take_one_row(search_, nullptr);
+	if (stop == candidates::Stop::kOverBudget)
+		return false;
+	if (stop != candidates::Stop::kNone)
+		end_numbers();
+	else if (search_.query.spec.ranged)
+		apply_bound();
+	return true;
 }
 
 /* The filter on candidates lacks the bound on the distance. After a number fails it, so do all that follow. */
@@ -139,7 +125,35 @@ void ShortlistMethod::end_numbers()
 	if (search_.batch.complete)
 		return;
 	seeks_nan_ = true;
-	open_source(search_.strategy);
+	begin_strategy(search_, search_.strategy);
+	walk();
+}
+
+void ShortlistMethod::explain(ExplainState *es) const
+{
+	const candidates::SearchStats &stats = search_.stats;
+	explain_strategies(search_, inverted::is_dense(kind_) ? "lists" : "codes", es);
+	if (search_.plan.guarded)
+		return;
+	explain_bitmap(search_.bitmap, es);
+	if (inverted::is_dense(kind_)) {
+		explain_count("Lists Scanned", stats.lists, es);
+		explain_count("Codes Scored", stats.codes, es);
+		explain_count("Fine Codes Read", stats.fine_codes, es);
+	} else {
+		explain_count("Ranked by Centroids", stats.centroid_sets, es);
+		explain_count("Compared by Codes", stats.codes, es);
+	}
+	explain_rows_read(search_, es);
+}
+
+} /* namespace */
+
+SearchMethod *create_inverted_method(FilteredSearch &search)
+{
+	const inverted::ValueKind kind = inverted::opclass_traits(search.plan.index).kind;
+	return inverted::has_codes(kind) ? candidates::create<ShortlistMethod>(search, kind)
+									 : create_postings_method(search);
 }
 
 } /* namespace vecext::search */

@@ -1,7 +1,6 @@
 /*
  * unindexed_rows.cpp: see unindexed_rows.h.
  */
-#include <algorithm>
 #include <cmath>
 
 #include "search/run/unindexed_rows.h"
@@ -10,46 +9,35 @@ namespace vecext::search {
 
 namespace {
 
-/* Whether the statement asks for rows of which none may be missing. */
-bool needs_every_row(const SearchSpec &spec)
-{
-	return spec.all_rows && !(spec.ranged && spec.may_miss);
-}
-
-void set_range(Coverage &coverage, const ScanQuery &query, const GraphState &graph)
+void set_range(Coverage &coverage, const ScanQuery &query, const hnsw::IndexSearch *index,
+			   const hnsw::IndexFacts &facts)
 {
 	/* Comparisons with NaN, which PostgreSQL sorts above all numbers. */
-	if (std::isnan(query.bound) || graph.facts.odd_query != 0)
+	if (std::isnan(query.bound) || facts.odd_query != 0)
 		coverage.exact_only = true;
 	else
-		coverage.range = hnsw::graph_distance(graph.index, (query.bound - query.spec.offset) / query.spec.scale);
-	if (coverage.huge_rows && !(coverage.range < graph.facts.huge_rows_from))
+		coverage.range = hnsw::graph_distance(index, (query.bound - query.spec.offset) / query.spec.scale);
+	if (coverage.huge_rows && !(coverage.range < facts.huge_rows_from))
 		coverage.exact_only = true;
 }
 
 } /* namespace */
 
-Coverage coverage_of(const ScanQuery &query, const GraphState &graph)
+Coverage coverage_of(const ScanQuery &query, const hnsw::IndexSearch *index, const hnsw::IndexFacts &facts)
 {
-	const hnsw::IndexFacts &facts = graph.facts;
 	/* All distances are NULL or NaN, and the order is that of further keys, for which all rows are read. */
 	const bool further_keys_decide = facts.odd_query != 0 && query.estimates.ahead > 0;
 	Coverage coverage = {};
 	coverage.range = hnsw::kNoRange;
 	coverage.huge_rows = (facts.unindexed & candidates::kHugeRows) != 0;
 	coverage.nan_rows = (facts.unindexed & candidates::kNanRows) != 0 && query.spec.ranged && query.spec.scale < 0;
-	coverage.exact_only = graph.settings.everything || needs_every_row(query.spec) ||
-						  (coverage.nan_rows && query.estimates.limit <= 0) || further_keys_decide ||
-						  (facts.unindexed & query.spec.unindexed) != 0 || facts.odd_query == candidates::kHugeRows ||
+	coverage.exact_only = needs_every_row(query.spec) || (coverage.nan_rows && query.estimates.limit <= 0) ||
+						  further_keys_decide || (facts.unindexed & query.spec.unindexed) != 0 ||
+						  facts.odd_query == candidates::kHugeRows ||
 						  (coverage.huge_rows && std::isinf(facts.huge_rows_from));
 	if (query.spec.ranged)
-		set_range(coverage, query, graph);
+		set_range(coverage, query, index, facts);
 	return coverage;
-}
-
-bool huge_rows_matter(const GraphState &graph, const Batch &batch)
-{
-	return std::ranges::any_of(batch.rows, [&](const auto &row) { return row.distance >= graph.facts.huge_rows_from; });
 }
 
 } /* namespace vecext::search */

@@ -5,16 +5,19 @@
  */
 #pragma once
 
-#include "search/run/graph_state.h"
+#include "hnsw/search/sources.h"
+#include "search/run/search_state.h"
 
 namespace vecext::search {
 
-/* Whether a walk can give the right rows in the right order, and how far it must go. It takes
- * graph.facts. */
-Coverage coverage_of(const ScanQuery &query, const GraphState &graph);
+/* How far the graph can answer a query. */
+struct Coverage {
+	float range;     /* graph distance; infinite: there is none */
+	bool huge_rows;  /* the table may have rows that are too long for the index */
+	bool nan_rows;   /* it may have rows of zero norm that pass the range */
+	bool exact_only; /* only an exact strategy finds all rows */
+};
 
-/* With rows that are too long for the index, which then are the farthest: whether
- * one of them could be among the first. */
-bool huge_rows_matter(const GraphState &graph, const Batch &batch);
+Coverage coverage_of(const ScanQuery &query, const hnsw::IndexSearch *index, const hnsw::IndexFacts &facts);
 
 } /* namespace vecext::search */

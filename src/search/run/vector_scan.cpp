@@ -26,10 +26,10 @@ extern "C" {
 #include "utils/ruleutils.h"
 }
 
-#include "inverted/pages/options.h"
 #include "pg/arena.h"
 #include "search/run/explain_lines.h"
 #include "search/run/plan_numbers.h"
+#include "search/run/race.h"
 #include "search/run/recheck_parameters.h"
 #include "search/run/volatile_quals.h"
 
@@ -50,7 +50,6 @@ struct VectorScanState {
 	bool query_ready;
 	FilteredSearch search;
 	ListFilter lists;
-	std::span<PlanBitmap> spare_bitmaps; /* of the custom_plans and an empty one, those that the search does not use */
 	VolatileQuals volatiles;
 	ExprState *recheck;       /* null unless the node runs for EvalPlanQual */
 	uint64 rejected_reported; /* of stats.rows_rejected, to the instrumentation */
@@ -153,32 +152,6 @@ void project_measured(VectorScanState *state, EState *estate)
 												   &scan->ps, RelationGetDescr(scan->ss_currentRelation));
 }
 
-SearchMethod *create_method(VectorScanState *state)
-{
-	if (!state->plan.inverted)
-		return create_graph_method(state->search);
-	const inverted::ValueKind kind = inverted::opclass_traits(state->search.plan.index).kind;
-	if (inverted::is_dense(kind))
-		return create_dense_method(state->search);
-	if (kind == inverted::ValueKind::kMultivector)
-		return create_max_sim_method(state->search);
-	return create_postings_method(state->search);
-}
-
-PlanBitmap bitmap_of(VectorScanState *state, PlanState *source)
-{
-	PlanBitmap bitmap = {};
-	bitmap.last_count = -1;
-	if (source == nullptr)
-		return bitmap;
-	bitmap.source = source;
-	bitmap.expected_rows = source->plan->plan_rows;
-	bitmap.scan = &state->css.ss;
-	bitmap.table = state->css.ss.ss_currentRelation;
-	bitmap.context = AllocSetContextCreate(CurrentMemoryContext, "vector search bitmap", ALLOCSET_DEFAULT_SIZES);
-	return bitmap;
-}
-
 void begin_bitmaps(VectorScanState *state, EState *estate, int eflags)
 {
 	const int flags = eflags & ~(EXEC_FLAG_BACKWARD | EXEC_FLAG_MARK); /* a bitmap cannot be read backwards */
@@ -187,15 +160,13 @@ void begin_bitmaps(VectorScanState *state, EState *estate, int eflags)
 		state->css.custom_ps =
 			lappend(state->css.custom_ps, ExecInitNode(static_cast<Plan *>(lfirst(cell)), estate, flags));
 	state->lists.supply_keys(state->css.custom_ps, state->plan.key_terms);
-	const size_t count = list_length(state->css.custom_ps);
-	state->search.bitmap = bitmap_of(state, nullptr);
-	if (count == 0)
-		return;
-	state->spare_bitmaps = {static_cast<PlanBitmap *>(palloc(count * sizeof(PlanBitmap))), count};
-	foreach (cell, state->css.custom_ps)
-		state->spare_bitmaps[foreach_current_index(cell)] = bitmap_of(state, static_cast<PlanState *>(lfirst(cell)));
-	if (state->plan.estimates.members >= 0)
-		std::swap(state->search.bitmap, state->spare_bitmaps[0]);
+	PlanBitmap &bitmap = state->search.bitmap;
+	bitmap.plans = list_copy(state->css.custom_ps);
+	bitmap.lists = &state->lists;
+	bitmap.scan = &state->css.ss;
+	bitmap.last_count = -1;
+	if (bitmap.plans != NIL)
+		bitmap.context = AllocSetContextCreate(CurrentMemoryContext, "vector search bitmap", ALLOCSET_DEFAULT_SIZES);
 }
 
 void begin_scan(CustomScanState *node, EState *estate, int eflags)
@@ -217,16 +188,16 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 		return;
 	const LOCKMODE lock = exec_rt_fetch(plan->scan.scanrelid, estate)->rellockmode;
 	search->plan.index = index_open(state->plan.index, lock);
-	search->plan.pages = state->plan.pages;
 	search->plan.examples = state->plan.examples;
 	search->plan.by_cosine = state->plan.by_cosine;
 	search->plan.returns_distance = state->distance != nullptr;
 	search->plan.guarded = state->plan.guarded;
 	search->table =
 		candidates::create<FilteredTable>(node->ss.ss_currentRelation, search->plan.index, estate, search->stats);
-	search->table->is_large = state->plan.pages > NBuffers;
+	search->table->is_large = state->plan.estimates.pages > NBuffers;
+	search->table->row_bytes = state->plan.estimates.pages * BLCKSZ / state->plan.estimates.rows;
 	search->query_context = AllocSetContextCreate(CurrentMemoryContext, "vector search", ALLOCSET_DEFAULT_SIZES);
-	search->method = create_method(state);
+	search->method = state->plan.inverted ? create_inverted_method(*search) : create_graph_method(*search);
 }
 
 /* ---- rows ---- */
@@ -271,17 +242,19 @@ void take_range(VectorScanState *state)
 		search->query.estimates.reach = search->query.estimates.nodes;
 }
 
-/* Estimates by the lengths of the lists, and takes the cheapest bitmap. A list can have more keys than a partition has
- * rows. Looking them up would then cost more than testing all rows. */
+/* Estimates by the lengths of the lists, and puts the smallest bitmap first. A list can have more keys than a partition
+ * has rows. Looking them up would then cost more than testing all rows. */
 void take_lists(VectorScanState *state)
 {
-	constexpr double kEntriesPerMember = 5; /* that cost as much to read */
 	const ListFilter &lists = state->lists;
+	MemoryContext caller = MemoryContextSwitchTo(state->css.ss.ps.state->es_query_cxt);
 	FilterEstimates &estimates = state->search.query.estimates;
-	estimates.matches = std::max(state->plan.matches_without_lists * lists.share(), 1.0);
-	const PlanState *chosen = nullptr;
+	const double share = lists.share({estimates.limit > 0 ? estimates.limit : estimates.reach,
+									  estimates.members >= 0 ? estimates.members : estimates.rows});
+	estimates.matches = std::max(state->plan.matches_without_lists * share, 1.0);
+	PlanBitmap &bitmap = state->search.bitmap;
+	list_free(std::exchange(bitmap.plans, NIL));
 	estimates.members = -1;
-	double least_cost = HUGE_VAL;
 	ListCell *cell;
 	foreach (cell, state->css.custom_ps) {
 		auto *source = static_cast<PlanState *>(lfirst(cell));
@@ -289,32 +262,16 @@ void take_lists(VectorScanState *state)
 			qual != kNoQual && lists.is_bypassed(qual))
 			continue;
 		const BitmapSize size = lists.size_of(source, estimates.rows);
-		if (const double cost = size.entries + kEntriesPerMember * size.members; size.keys <= 1 && cost < least_cost) {
-			least_cost = cost;
-			chosen = source;
-			estimates.members = std::max(estimates.rows * size.members, 1.0);
-		}
+		if (size.keys > 1)
+			continue;
+		const double members = std::max(estimates.rows * size.members, 1.0);
+		const bool is_least = bitmap.plans == NIL || members < estimates.members;
+		bitmap.plans = list_insert_nth(bitmap.plans, is_least ? 0 : list_length(bitmap.plans), source);
+		estimates.members = is_least ? members : estimates.members;
 	}
-	if (state->search.bitmap.source != chosen)
-		std::swap(state->search.bitmap, *std::ranges::find(state->spare_bitmaps, chosen, &PlanBitmap::source));
-	state->search.bitmap.expected_rows = estimates.members;
-}
-
-/* The planner can only guess the size of a bitmap that depends on an outer row. If the last one was far larger, this
- * search begins without one. The nearest rows of a graph need no such help, because that search draws a sample. */
-void learn_from_last_bitmap(VectorScanState *state)
-{
-	constexpr double kFarMore = 8;
-	const PlanBitmap &bitmap = state->search.bitmap;
-	ScanQuery &query = state->search.query;
-	const double count = std::max(bitmap.last_count, bitmap.given_up_count);
-	const double factor = count / std::max(query.estimates.members, 1.0);
-	if (bitmap.members != nullptr || factor < kFarMore || !(query.spec.ranged || state->plan.inverted))
-		return;
-	FilterEstimates &estimates = query.estimates;
-	const double share_in_range = state->plan.inverted ? 1 : estimates.reach / estimates.nodes;
-	estimates.members = std::min(count, estimates.rows);
-	estimates.matches = std::min(estimates.matches * factor, estimates.members * share_in_range);
+	MemoryContextSwitchTo(caller);
+	if (bitmap.plans == NIL || linitial(bitmap.plans) != bitmap.source)
+		bitmap.members = nullptr;
 }
 
 /* Detoasted, in the context of the query. */
@@ -333,6 +290,9 @@ NullableDatum evaluate_vector(VectorScanState *state, ExprState *expression)
 void take_query(VectorScanState *state)
 {
 	FilteredSearch *search = &state->search;
+	FilterEstimates estimates = state->plan.estimates;
+	if (search->race != nullptr && state->lists.is_empty())
+		search->race->hand_on(estimates);
 	forget_query(*search);
 	const NullableDatum query = evaluate_vector(state, state->query);
 	search->query.value = query.value;
@@ -340,13 +300,11 @@ void take_query(VectorScanState *state)
 	search->query.has_overlap = state->overlap != nullptr;
 	if (search->query.has_overlap)
 		search->query.overlap = state->overlap == state->query ? query : evaluate_vector(state, state->overlap);
-	search->query.estimates = state->plan.estimates;
+	search->query.estimates = estimates;
 	search->query.spec = state->plan.spec;
 	take_limit(state);
 	if (!state->lists.is_empty())
 		take_lists(state);
-	else
-		learn_from_last_bitmap(state);
 	if (state->bound != nullptr)
 		take_range(state);
 	state->query_ready = true;
@@ -435,18 +393,6 @@ void end_scan(CustomScanState *node)
 	index_close(search->plan.index, NoLock);
 }
 
-/* A plan with changed parameters starts anew when it is next run. To rescan it now would fetch lists that may not be needed. */
-void forget_changed_bitmap(PlanBitmap &bitmap, Bitmapset *changed_parameters, bool lacks_keys)
-{
-	if (bitmap.source == nullptr || !(lacks_keys || bms_overlap(bitmap.source->plan->allParam, changed_parameters)))
-		return;
-	UpdateChangedParamSet(bitmap.source, changed_parameters);
-	if (bitmap.source->chgParam == nullptr)
-		ExecReScan(bitmap.source);
-	bitmap.members = nullptr;
-	MemoryContextReset(bitmap.context);
-}
-
 void rescan(CustomScanState *node)
 {
 	VectorScanState *state = state_of(node);
@@ -455,9 +401,12 @@ void rescan(CustomScanState *node)
 		return;
 	}
 	const bool lacks_keys = state->lists.rescan();
-	forget_changed_bitmap(state->search.bitmap, node->ss.ps.chgParam, lacks_keys);
-	for (PlanBitmap &spare : state->spare_bitmaps)
-		forget_changed_bitmap(spare, node->ss.ps.chgParam, lacks_keys);
+	ListCell *cell;
+	foreach (cell, node->custom_ps)
+		UpdateChangedParamSet(static_cast<PlanState *>(lfirst(cell)), node->ss.ps.chgParam);
+	if (PlanBitmap &bitmap = state->search.bitmap;
+		bitmap.members != nullptr && (lacks_keys || bms_overlap(bitmap.source->plan->allParam, node->ss.ps.chgParam)))
+		bitmap.members = nullptr;
 	state->search.table->unpin();
 	ExecScanReScan(&node->ss);
 	state->query_ready = false;
@@ -505,7 +454,7 @@ NullableDatum sort_key_at(VectorScanState *state, AttrNumber column, double dist
 bool bound_pays(const ScanQuery &query, int merged)
 {
 	const FilterEstimates &estimates = query.estimates;
-	const double rank = estimates.limit * std::max(estimates.reach / std::max(estimates.matches, 1.0), 1.0);
+	const double rank = estimates.limit * std::max(estimates.nodes / std::max(estimates.matches, 1.0), 1.0);
 	return merged > 1 && rank > 0 && rank <= merged;
 }
 
@@ -529,8 +478,10 @@ void explain_scan(CustomScanState *node, List *ancestors, ExplainState *es)
 	VectorScanState *state = state_of(node);
 	ExplainPropertyText("Index", get_rel_name(state->plan.index), es);
 	explain_order(node, ancestors, es);
+	const FilterEstimates &estimates = state->plan.estimates;
+	const double in_range = state->plan.inverted ? 1 : estimates.reach / estimates.nodes;
 	if (state->search.plan.quals != nullptr && es->costs)
-		explain_count("Estimated Matches", state->plan.estimates.matches, es);
+		explain_count("Estimated Matches", std::max(estimates.matches * in_range, 1.0), es);
 	if (state->least_distance && state->search.stats.searches == 0)
 		ExplainPropertyFloat("Least Distance", nullptr, *state->least_distance, 3, es);
 	if (!es->analyze || state->search.stats.searches == 0)
@@ -608,65 +559,13 @@ bool drops_late_rows(PlanState *node)
 
 List *encode_plan(const VectorScanPlan &plan)
 {
-	const FilterEstimates &estimates = plan.estimates;
-	const SearchSpec &spec = plan.spec;
-	List *numbers = NIL;
-	for (const double number : {estimates.limit, estimates.ahead, estimates.read, estimates.rows, estimates.nodes,
-								estimates.reach, estimates.matches, estimates.members, estimates.operators, spec.scale,
-								spec.offset, plan.pages, plan.matches_without_lists})
-		numbers = lappend(numbers, make_number(number));
-	List *flags =
-		list_make5_int(spec.ordered, spec.nulls_first, spec.nan_first, spec.ranged, static_cast<int>(spec.unindexed));
-	flags = list_concat(flags,
-						list_make5_int(plan.examples, plan.guarded, spec.all_rows, spec.may_miss, spec.sorted_above));
-	flags = list_concat(flags, list_make4_int(plan.inverted, spec.strict, plan.by_cosine, spec.exact));
-	List *const objects = list_make2_oid(plan.index, spec.function);
-	return list_make5(objects, numbers, flags, plan.tests, list_make2(plan.bypassable, plan.key_terms));
+	return list_make4(make_bytes<ScanFacts>(plan), plan.tests, plan.bypassable, plan.key_terms);
 }
 
-VectorScanPlan decode_plan(const List *custom_private)
+VectorScanPlan decode_plan(const List *encoded)
 {
-	const auto *numbers = static_cast<const List *>(lsecond(custom_private));
-	const auto *flags = static_cast<const List *>(lthird(custom_private));
-	const auto *objects = static_cast<const List *>(linitial(custom_private));
-	VectorScanPlan plan;
-	plan.index = linitial_oid(objects);
-	plan.tests = static_cast<List *>(lfourth(custom_private));
-	plan.bypassable = static_cast<List *>(linitial(llast_node(List, custom_private)));
-	plan.key_terms = static_cast<List *>(lsecond(llast_node(List, custom_private)));
-	plan.examples = list_nth_int(flags, 5) != 0;
-	plan.guarded = list_nth_int(flags, 6) != 0;
-	plan.inverted = list_nth_int(flags, 10) != 0;
-	plan.by_cosine = list_nth_int(flags, 12) != 0;
-	plan.pages = number_at(numbers, 11);
-	plan.matches_without_lists = number_at(numbers, 12);
-	plan.estimates = {
-		.limit = number_at(numbers, 0),
-		.ahead = number_at(numbers, 1),
-		.read = number_at(numbers, 2),
-		.rows = number_at(numbers, 3),
-		.nodes = number_at(numbers, 4),
-		.reach = number_at(numbers, 5),
-		.matches = number_at(numbers, 6),
-		.members = number_at(numbers, 7),
-		.operators = number_at(numbers, 8),
-	};
-	plan.spec = {
-		.ordered = list_nth_int(flags, 0) != 0,
-		.nulls_first = list_nth_int(flags, 1) != 0,
-		.nan_first = list_nth_int(flags, 2) != 0,
-		.unindexed = static_cast<uint32>(list_nth_int(flags, 4)),
-		.ranged = list_nth_int(flags, 3) != 0,
-		.strict = list_nth_int(flags, 11) != 0,
-		.scale = number_at(numbers, 9),
-		.offset = number_at(numbers, 10),
-		.all_rows = list_nth_int(flags, 7) != 0,
-		.may_miss = list_nth_int(flags, 8) != 0,
-		.exact = list_nth_int(flags, 13) != 0,
-		.sorted_above = list_nth_int(flags, 9) != 0,
-		.function = lsecond_oid(objects),
-	};
-	return plan;
+	const auto part = [&](int i) { return static_cast<List *>(list_nth(encoded, i)); };
+	return {bytes_at<ScanFacts>(encoded, 0), part(1), part(2), part(3)};
 }
 
 } /* namespace vecext::search */

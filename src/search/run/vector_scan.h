@@ -39,16 +39,18 @@ constexpr int kTermsExpression = 5, kRecheckExpression = 6, kLimitExpression = 7
 
 constexpr int kNoQual = -1;
 
-struct VectorScanPlan {
+struct ScanFacts {
 	Oid index;
 	bool inverted;  /* else it is an hnsw index */
 	bool examples;  /* the query is a vecquery */
 	bool by_cosine; /* see DistanceForm */
 	bool guarded;   /* rows are hidden from the query: nothing may tell where they lie */
-	double pages;   /* of the table */
 	FilterEstimates estimates;
 	double matches_without_lists; /* if some quals have lists: the rows that pass the others */
 	SearchSpec spec;
+};
+
+struct VectorScanPlan : ScanFacts {
 	List *tests;      /* kTest bits for each of plan.qual */
 	List *bypassable; /* for each of custom_plans: the position of a qual that must not be bypassed, or kNoQual */
 	List *key_terms;  /* see ListFilter::supply_keys() */
@@ -56,7 +58,7 @@ struct VectorScanPlan {
 
 /* To and from custom_private. */
 List *encode_plan(const VectorScanPlan &plan);
-VectorScanPlan decode_plan(const List *custom_private);
+VectorScanPlan decode_plan(const List *encoded);
 
 extern const CustomScanMethods vector_scan_methods;
 

@@ -15,7 +15,7 @@ from bench.regret.meters import WORK
 from bench.regret.oracle import Truth
 
 ROWS, CASES, SEED = 8000, 150, int(os.environ.get("REGRET_SEED", "1"))
-MOST_REGRET, LEAST_RECALL = 10, 0.98
+MOST_REGRET, LEAST_RECALL = 8, 0.98
 
 
 def draw_cases(corpus):

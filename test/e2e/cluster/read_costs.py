@@ -226,7 +226,7 @@ def test_their_builds_hold_up_no_change_beside_a_long_statement(node):
         node.put(f"{path}/index?wait=true", {"field_name": "second", "field_schema": "keyword"})
         assert not sleeping.done()
         node.psql(f"SELECT pg_cancel_backend(pid) {sleeper}")
-    same(node.psql("SELECT count(*) FROM pg_index WHERE NOT indisvalid"), "0")
+    wait_until(lambda: node.psql("SELECT count(*) FROM pg_index WHERE NOT indisvalid") == "0", "no invalid index")
 
 
 def test_a_large_shard_estimates_facets_unless_they_must_be_exact(node):

@@ -1,0 +1,22 @@
+/*
+ * sources.h: all that a running search may know of an inverted index: its sources of rows, and what they cost.
+ */
+#pragma once
+
+#include "candidates/index_costs.h"
+#include "inverted/pages/options.h"
+#include "inverted/search/matching_rows.h"
+#include "inverted/search/postings_source.h"
+#include "inverted/search/retry.h"
+#include "inverted/search/shortlist_search.h"
+
+namespace vecext::inverted {
+
+/* Each is for a search of `k` rows. */
+candidates::IndexCosts postings_costs(const CandidateStream &stream, double k);
+
+/* The query is detoasted. `entries` are the rows of the index. */
+candidates::IndexCosts shortlist_costs(ValueKind kind, NullableDatum query, bool by_examples, double entries, double k,
+									   const candidates::Table &table);
+
+} /* namespace vecext::inverted */

@@ -1,0 +1,267 @@
+/*
+ * chooser.cpp: see chooser.h.
+ */
+#include <algorithm>
+#include <cassert>
+
+#include "search/run/chooser.h"
+
+namespace vecext::search {
+
+namespace {
+
+/* Matches often lie near the query, which no estimate knows. So a walk gets one part in so many before a dear step. */
+constexpr double kHeadStart = 6;
+/* A walk may cost so many times the exact strategy, however near its end seems. */
+constexpr double kMostPatience = 1.5;
+/* A walk is more often late than early, so a bitmap is worth a little more than it is expected to save. */
+constexpr double kRiskOfWalk = 1.5;
+/* A sample costs one part in so many of the work that it decides on. */
+constexpr double kSampling = 16;
+/* What any statement costs. Smaller amounts are not worth a race. */
+constexpr double kStatementCost = 150e3;
+/* Fewer hits tell nothing about a rate. */
+constexpr double kTellingHits = 3;
+
+} /* namespace */
+
+/* The root of a count has a standard deviation of one half. */
+double Sample::correct(double expected, double rows) const
+{
+	const double surplus = drawn > 0 ? std::sqrt(hits) - std::sqrt(expected / rows * drawn) : 0;
+	return surplus > 1 || surplus < -2 ? std::max(hits, 0.5) / drawn * rows : expected;
+}
+
+/* ---- costs ---- */
+
+double Chooser::share() const
+{
+	return std::clamp(std::max(known_.matches, 1.0) / known_.nodes, 0.0, 1.0);
+}
+
+/* If this share of the entries match and are spread evenly, and the rows of another share are tested. */
+double Chooser::walk_cost(double share, double tested) const
+{
+	const candidates::IndexCosts &index = situation_.index;
+	const double entries = std::min({index.needed / share, index.reach, known_.reach});
+	return index.start + entries * (index.entry + tested * situation_.table.fetch + share * index.match);
+}
+
+/* A walk that only a bound ends may end at once. */
+double Chooser::shortest_walk() const
+{
+	return std::max(situation_.narrowed && situation_.sought > known_.reach ? situation_.index.start : walk_cost(1, 1),
+					kStatementCost);
+}
+
+double Chooser::expected_walk(bool is_steered) const
+{
+	return walk_cost(share(), is_steered ? std::min(known_.members / known_.nodes, 1.0) : 1);
+}
+
+/* A walk that is overdue is expected to go on for twice its delay. */
+double Chooser::rest_of_walk() const
+{
+	double total = expected_walk(listing_.has_value());
+	if (found_ >= kTellingHits)
+		total = std::min(total, spent_ * situation_.index.needed / found_);
+	return std::max(total - spent_, 2 * (spent_ - total));
+}
+
+double Chooser::listing_cost() const
+{
+	if (!has_bitmap() || listing_.has_value())
+		return 0;
+	return std::max(known_.members * TableCosts::kListedRow, 2 * failed_budget_);
+}
+
+/* A bitmap that promises to pay gets more than it should need. */
+double Chooser::listing_budget() const
+{
+	return std::max(2 * listing_cost(), kStatementCost);
+}
+
+/* Until they are listed, members are taken to lie anywhere in the table. */
+double Chooser::measuring_cost() const
+{
+	const TableCosts &table = situation_.table;
+	const candidates::IndexCosts &index = situation_.index;
+	const double distances = known_.matches * index.distance, members = known_.members;
+	if (!has_bitmap())
+		return known_.pages * (table.page + TableCosts::kScannedPage) + known_.rows * (TableCosts::kRow + table.test) +
+			   distances;
+	const double pages = listing_ ? listing_->pages : -known_.pages * std::expm1(-members / known_.pages);
+	const double row = TableCosts::kRow + (listing_ && !listing_->has_whole_filter ? table.test : 0);
+	const double in_order = pages * table.page + members * row + distances;
+	if ((listing_ && listing_->is_lossy) || std::isinf(index.bound))
+		return in_order;
+	const double read = std::min(2 * situation_.sought / std::max(known_.matches, 1.0), known_.reach / known_.nodes);
+	return std::min(in_order, members * index.bound + read * (members * (table.page + row) + distances));
+}
+
+/* What a step may cost, after the walk's head start so far. Less than a plain search would be no use to the walk. */
+double Chooser::affordable() const
+{
+	return kHeadStart * std::max(spent_, shortest_walk());
+}
+
+/* The work that the table may match. A short walk that is on time risks only a part. The start of a walk cannot pause, so a
+ * long one counts beforehand. */
+double Chooser::work_at_stake() const
+{
+	const double start = situation_.index.start / 2;
+	const bool is_easy = spent_ < std::min(kRiskOfWalk * expected_walk(false), kHeadStart / 2 * shortest_walk());
+	return std::max(is_easy ? spent_ / kHeadStart : spent_, start > 2 * kHeadStart * kStatementCost ? start : 0);
+}
+
+/* ---- the table's turn ---- */
+
+/* Returns whether there is a bitmap now. */
+bool Chooser::list(double budget)
+{
+	if (!has_bitmap() || listing_)
+		return has_bitmap();
+	listing_ = probes_->list(budget);
+	const double passing = listing_ && listing_->has_whole_filter ? 1 : known_.matches / std::max(known_.members, 1.0);
+	if (listing_) {
+		known_.members = listing_->members;
+		sample_ = {};
+		draws_ = 0;
+	} else {
+		failed_budget_ = std::max(failed_budget_, budget);
+		known_.members = std::max(known_.members, std::min(budget / TableCosts::kListedRow, known_.rows));
+	}
+	known_.matches = known_.members * std::min(passing, 1.0);
+	believe_sample();
+	return listing_.has_value();
+}
+
+/* Growing budgets let a small part of an intersection win. */
+bool Chooser::list_at_any_cost()
+{
+	while (has_bitmap() && !listing_ && listing_budget() < known_.rows * TableCosts::kListedRow)
+		list(listing_budget());
+	return list(HUGE_VAL);
+}
+
+/* A bitmap that does not promise to pay gets half of the walk's work. Returns whether it was tried. */
+bool Chooser::try_listing()
+{
+	if (!has_bitmap() || listing_ || !situation_.filtered)
+		return false;
+	const double cost = listing_cost(), lazy = rest_of_walk();
+	const double steered = lazy * expected_walk(true) / expected_walk(false);
+	const bool pays = std::min((cost + measuring_cost()) / kRiskOfWalk, cost + steered) < lazy ||
+					  (cost < work_at_stake() && 4 * known_.members < known_.rows);
+	const double budget = pays && 2 * cost <= affordable() ? listing_budget() : work_at_stake() / 2;
+	if (budget <= 3 * failed_budget_)
+		return false;
+	list(budget);
+	return true;
+}
+
+/* Under a bound, a row that fails may still match the filter. Each hit then lies within the walk's reach. */
+void Chooser::believe_sample()
+{
+	const double rows = listing_ ? known_.members : known_.rows;
+	const double matches = sample_.correct(known_.matches, rows);
+	known_.matches = situation_.narrowed ? std::max(matches, known_.matches) : matches;
+	if (has_bitmap())
+		known_.members = std::max(known_.members, known_.matches);
+	if (sample_.hits >= kTellingHits)
+		known_.reach = std::max(known_.reach, std::min(sample_.hits / sample_.drawn * rows / share(), known_.nodes));
+}
+
+/* Returns whether it drew rows. */
+bool Chooser::try_sampling()
+{
+	constexpr double kLeastDraws = 16, kMostDraws = 4096, kEnoughHits = 12;
+	if (!situation_.filtered || (listing_ && listing_->has_whole_filter) || sample_.hits >= kEnoughHits)
+		return false;
+	const double stake = std::max(spent_, std::min({rest_of_walk(), listing_cost() + measuring_cost(), affordable()}));
+	const double cost = situation_.table.fetch + (situation_.narrowed ? situation_.index.distance : 0);
+	const double draws = std::min(stake / kSampling / cost, kMostDraws);
+	if (draws < std::max(kLeastDraws, 2.0 * draws_))
+		return false;
+	for (; draws_ < draws && sample_.hits < kEnoughHits; draws_++)
+		probes_->draw(sample_);
+	believe_sample();
+	return true;
+}
+
+void Chooser::take_turn()
+{
+	/* A walk among the matches misses more rows than an exact strategy, and starts from a sample of them. */
+	constexpr double kExactOverAmong = 2, kLeastShareAmong = 0.004;
+	for (bool has_learned = true; has_learned;) {
+		has_learned = try_listing();
+		has_learned |= try_sampling();
+	}
+	const bool is_listed = listing_.has_value();
+	const double exact = listing_cost() + measuring_cost(), among = situation_.index.among;
+	const bool looks_dearer = strategy_ != Strategy::kAmong && exact <= affordable() && rest_of_walk() >= exact;
+	if (looks_dearer || spent_ >= kMostPatience * exact) {
+		give_up();
+	} else if (situation_.filtered && !situation_.narrowed && found_ < situation_.index.needed / 2 &&
+			   share() >= kLeastShareAmong && kExactOverAmong * among < exact &&
+			   2 * (spent_ - expected_walk(is_listed)) >= among) {
+		strategy_ = Strategy::kAmong;
+	} else if (strategy_ == Strategy::kLazy && is_listed && 2 * known_.members < known_.rows) {
+		strategy_ = Strategy::kSteered;
+	}
+}
+
+/* ---- the race ---- */
+
+bool Chooser::is_forced() const
+{
+	const auto forced = static_cast<Strategy>(situation_.forced);
+	if (forced == Strategy::kSteered || forced == Strategy::kExact)
+		return has_bitmap();
+	return situation_.forced != kChooseStrategy && (forced != Strategy::kAmong || !std::isinf(situation_.index.among));
+}
+
+void Chooser::give_up()
+{
+	strategy_ = situation_.forced != static_cast<int>(Strategy::kTable) && list_at_any_cost() ? Strategy::kExact
+																							  : Strategy::kTable;
+}
+
+void Chooser::begin(const Situation &situation, double work)
+{
+	situation_ = situation;
+	work_before_ = work;
+	spent_ = found_ = 0;
+	next_turn_ = is_forced() ? HUGE_VAL : shortest_walk();
+	if (is_exact(strategy_) || situation.exact_only)
+		return give_up();
+	if (situation.filtered && is_forced()) {
+		strategy_ = static_cast<Strategy>(situation.forced);
+		if (strategy_ == Strategy::kAmong && situation.narrowed) /* what is within a range lies near the query */
+			strategy_ = Strategy::kLazy;
+		if (strategy_ != Strategy::kLazy && strategy_ != Strategy::kTable)
+			list_at_any_cost();
+		return;
+	}
+	if (situation.filtered && strategy_ == Strategy::kGraph)
+		strategy_ = Strategy::kLazy;
+	list(0);
+	if (!situation.walks_first)
+		take_turn();
+}
+
+bool Chooser::lets_walk(double work, double found)
+{
+	constexpr double kGrowth = 1.25;
+	assert(work >= 0 && found >= 0);
+	spent_ = work - work_before_;
+	found_ = found;
+	if (spent_ < next_turn_ || is_exact(strategy_))
+		return !is_exact(strategy_);
+	next_turn_ = kGrowth * spent_;
+	const Strategy walk = strategy_;
+	take_turn();
+	return strategy_ == walk || strategy_ == Strategy::kSteered;
+}
+
+} /* namespace vecext::search */

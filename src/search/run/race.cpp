@@ -1,0 +1,152 @@
+/*
+ * race.cpp: see race.h.
+ */
+#include <algorithm>
+
+#include "search/run/race.h"
+
+extern "C" {
+#include "optimizer/cost.h"
+}
+
+#include "search/run/filtered_search.h"
+#include "search/run/plan_rows.h"
+
+namespace vecext::search {
+
+namespace {
+
+/* A plan may have been made when the table was empty. Asking for its size is a system call, so a plain search of a
+ * large table does without. */
+FilterEstimates estimates_for_today(const FilteredSearch &search)
+{
+	constexpr double kLargeTable = 500; /* rows for each one wanted */
+	FilterEstimates estimates = search.query.estimates;
+	if (search.plan.quals == nullptr && estimates.limit > 0 && estimates.rows > kLargeTable * estimates.limit)
+		return estimates;
+	const double pages = std::max<double>(RelationGetNumberOfBlocks(search.table->relation), 1);
+	for (double *rows : {&estimates.rows, &estimates.nodes, &estimates.reach, &estimates.matches, &estimates.members})
+		*rows *= pages / estimates.pages;
+	estimates.pages = pages;
+	return estimates;
+}
+
+} /* namespace */
+
+Race::Race(FilteredSearch &search) : chooser(estimates_for_today(search), *this), search_(search), before_(search.stats)
+{
+	pg_prng_seed(&search.table->random, 0);
+}
+
+double Race::work(const candidates::IndexCosts &index, double fetch) const
+{
+	using Stats = candidates::SearchStats;
+	const auto count = [&](uint64 Stats::*counter) {
+		return static_cast<double>(search_.stats.*counter - before_.*counter);
+	};
+	return count(&Stats::rows_checked) * fetch + count(&Stats::bitmap_lookups) * TableCosts::kLookup +
+		   count(&Stats::nodes_visited) * index.per.node + count(&Stats::postings) * index.per.posting +
+		   count(&Stats::lists) * index.per.list + count(&Stats::codes) * index.per.code +
+		   count(&Stats::fine_codes) * index.per.fine_code + count(&Stats::distances) * index.per.distance +
+		   count(&Stats::rescored) * index.per.rescored;
+}
+
+void Race::begin(const WalkOffer &offer)
+{
+	constexpr double kMostRowsOnRequest = 1000;
+	const ScanQuery &query = search_.query;
+	const TableCosts table(query.estimates.operators, std::max(1 - NBuffers / chooser.known().pages, 0.0));
+	const bool filtered = search_.plan.filter != nullptr;
+	/* These settings ask for the index, as in pgvector. */
+	const bool is_asked_for = (!enable_seqscan || !enable_sort) && !query.begun && offer.sought <= kMostRowsOnRequest;
+	const Situation situation = {
+		.index = offer.costs,
+		.table = table,
+		.sought = offer.sought,
+		.filtered = filtered,
+		.narrowed = query.spec.ranged || query.has_overlap,
+		.exact_only = offer.misses_rows,
+		.walks_first = !filtered && (is_asked_for || offer.is_never_dearer || filter_strategy != kChooseStrategy),
+		.forced = filter_strategy,
+	};
+	chooser.begin(situation, work(offer.costs, table.fetch));
+}
+
+bool Race::is_spent(const candidates::Effort &effort)
+{
+	const Situation &situation = chooser.situation();
+	const double uncounted = static_cast<double>(effort.uncounted_nodes) * situation.index.per.node;
+	if (!chooser.lets_walk(work(situation.index, situation.table.fetch) + uncounted, effort.found))
+		return true;
+	if (chooser.strategy() == Strategy::kSteered && search_.strategy == Strategy::kLazy) {
+		set_strategy(search_, Strategy::kSteered);
+		note_strategy(search_);
+	}
+	return false;
+}
+
+bool Race::rejects_few_more_than(double rows)
+{
+	constexpr int kDraws = 96;
+	const double expected = kDraws * rows / chooser.known().rows, most = expected + 3 * std::sqrt(expected) + 1;
+	FilteredTable &table = *search_.table;
+	Assert(search_.plan.quals != nullptr);
+	int rejected = 0;
+	for (int i = 0; i < kDraws && rejected <= most; i++)
+		rejected += table.draw_row(static_cast<BlockNumber>(chooser.known().pages)) &&
+					!table.passes(search_.plan.quals, table.probe);
+	return rejected <= most;
+}
+
+void Race::hand_on(FilterEstimates &next) const
+{
+	const FilterEstimates &known = chooser.known();
+	const auto checked = static_cast<double>(search_.stats.rows_checked - before_.rows_checked);
+	const auto passed = checked - static_cast<double>(search_.stats.rows_rejected - before_.rows_rejected);
+	const bool has_counted = search_.strategy == Strategy::kExact && !chooser.situation().narrowed && checked > 0;
+	next.members = known.members * next.rows / known.rows;
+	next.matches = has_counted ? next.members * passed / checked : known.matches * next.rows / known.rows;
+}
+
+std::optional<Listing> Race::list(double budget)
+{
+	PlanBitmap &bitmap = search_.bitmap;
+	if (bitmap.members == nullptr && (budget <= 0 || !make_bitmap(search_, chooser.known(), budget)))
+		return std::nullopt;
+	bitmap.last_count = bitmap.members->count(chooser.known().rows / chooser.known().pages);
+	return Listing{bitmap.last_count, bitmap.pages, bitmap.members->lossy_pages > 0, bitmap.has_whole_filter};
+}
+
+/* As FilteredTable::draw_row(). */
+bool Race::draw_member()
+{
+	constexpr uint64 kMostKept = 4096;
+	FilteredTable &table = *search_.table;
+	if (some_members_.empty()) {
+		some_members_.init(pg::context_arena(search_.query_context), 0);
+		uint64 skipped = 0;
+		search_.bitmap.members->rows.for_each([&](pg::Row row) {
+			if (skipped-- > 0)
+				return;
+			some_members_.push_back(row);
+			skipped = search_.bitmap.members->exact_rows / kMostKept;
+		});
+	}
+	return !some_members_.empty() &&
+		   table.reader.fetch(pg::tid_at(some_members_[pg_prng_uint32(&table.random) % some_members_.size()]),
+							  table.probe);
+}
+
+/* Such a row may lie outside of the index, so no condition is skipped. */
+void Race::draw(Sample &sample)
+{
+	CHECK_FOR_INTERRUPTS();
+	if (search_.bitmap.lists->lets_all_pass())
+		return;
+	FilteredTable &table = *search_.table;
+	if (search_.bitmap.members != nullptr ? draw_member()
+										  : table.draw_row(static_cast<BlockNumber>(chooser.known().pages)))
+		sample.add(table.passes(search_.plan.quals, table.probe));
+}
+
+} /* namespace vecext::search */

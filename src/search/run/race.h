@@ -1,0 +1,36 @@
+/*
+ * race.h: connects the chooser (chooser.h) to a running search. It counts the walk's work, and does the table's.
+ */
+#pragma once
+
+#include "search/run/search_state.h"
+
+namespace vecext::search {
+
+/* It serves one query, and lives in that query's context. As a source's budget, it runs the filter and other indexes. */
+class Race final : public candidates::Budget, Probes {
+public:
+	explicit Race(FilteredSearch &search);
+
+	/* Chooses the strategy of a search from the nearest row. */
+	void begin(const WalkOffer &offer);
+	bool is_spent(const candidates::Effort &effort) override;
+	/* Whether the filter rejects hardly more than so many rows of the whole table, by a sample. */
+	bool rejects_few_more_than(double rows);
+	/* Corrects the estimates for the next outer row by what this query has counted. */
+	void hand_on(FilterEstimates &next) const;
+
+	Chooser chooser;
+
+private:
+	std::optional<Listing> list(double budget) override;
+	void draw(Sample &sample) override;
+	double work(const candidates::IndexCosts &index, double fetch) const;
+	bool draw_member();
+
+	FilteredSearch &search_;
+	candidates::SearchStats before_; /* the query */
+	ArenaVector<pg::Row> some_members_;
+};
+
+} /* namespace vecext::search */
