@@ -35,6 +35,10 @@ FROM unnest(ARRAY['team = 3', 'team < 50', $$team::text LIKE '3%'$$, 'team IN (S
 SELECT is(search_of('SELECT c.id FROM chunk c JOIN document d ON d.id + 0 = document WHERE team < 3 ORDER BY v <=> q() LIMIT (SELECT 50)'),
 	NULL, 'a narrow join without keys is sorted, also under an unknown LIMIT');
 
+SELECT is(search_of('SELECT c.id FROM chunk c JOIN document d ON d.id = document WHERE document = 7 AND team = ' || team
+	|| ' ORDER BY v <=> q() LIMIT 3')->'Actual Rows', rows::jsonb, 'a join by a constant key reads only rows that join, for team ' || team)
+FROM (VALUES (7, '3'), (8, '0')) AS t (team, rows);
+
 SET plan_cache_mode = force_generic_plan;
 SET hnsw.debug_build_copy = on;
 PREPARE by_ids (int[]) AS SELECT id FROM chunk WHERE id = ANY ($1) ORDER BY v <=> q() LIMIT 5;

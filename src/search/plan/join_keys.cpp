@@ -135,16 +135,17 @@ struct JoinWalk {
 			return false;
 		const double share = other->rows * restriction_selectivity(root, op, list_make2(own->em_expr, key->em_expr),
 																   equals->ec_collation, static_cast<int>(rel->relid));
-		const KeyJoin join = {own->em_expr, key->em_expr, other, op, equals->ec_collation, share};
+		const KeyJoin join = {own->em_expr, key->em_expr,         other,
+							  op,           equals->ec_collation, equals->ec_has_const ? 1 : share};
 		if (KeyJoin *known = std::ranges::find(joins, other, &KeyJoin::other); known == joins.end())
 			joins.push_back(join);
-		else if (share < known->share)
+		else if (join.share < known->share)
 			*known = join;
 		return true;
 	}
 
 	/* Leaves out a table without conditions that has a partner for most rows. */
-	ArenaVector<KeyJoin> joins_that_filter(const RelOptInfo *rel)
+	ArenaVector<KeyJoin> joins_that_filter(const RelOptInfo *rel, bool by_constants = false)
 	{
 		constexpr double kMostRows = 0.4;
 		auto joins = pg::new_vector<KeyJoin>(), filtering = joins;
@@ -154,7 +155,7 @@ struct JoinWalk {
 				is_complete &= bms_is_subset(condition->required_relids, searched);
 		foreach (cell, rel->has_eclass_joins ? root->eq_classes : NIL) {
 			const auto *equals = lfirst_node(EquivalenceClass, cell);
-			foreach (first, equals->ec_has_const ? NIL : equals->ec_members) {
+			foreach (first, equals->ec_has_const == by_constants ? equals->ec_members : NIL) {
 				const auto *own = lfirst_node(EquivalenceMember, first);
 				foreach (second, bms_overlap(own->em_relids, rel->relids) ? equals->ec_members : NIL)
 					if (const auto *key = lfirst_node(EquivalenceMember, second);
@@ -187,11 +188,16 @@ JoinKeys join_keys(PlannerInfo *root, const RelOptInfo *rel, Relids outer)
 	if (is_on_nullable_side(root, named))
 		return {};
 	JoinWalk walk = {root, bms_union(named->relids, outer)};
-	const ArenaVector<KeyJoin> joins = walk.joins_that_filter(named);
+	ArenaVector<KeyJoin> joins = walk.joins_that_filter(named);
 	/* A join can skip whole partitions, which a list cannot. A row lock may find a newer key than the list has. */
-	if (!joins.empty() && (rel != named || root->rowMarks != NIL))
+	const bool takes_keys = rel == named && root->rowMarks == NIL;
+	if (!joins.empty() && !takes_keys)
 		return {};
 	JoinKeys keys = {NIL, walk.is_complete && enable_nestloop};
+	/* A join whose key equals a constant keeps all rows or none, as a check of one tenant's membership does. */
+	if (takes_keys)
+		for (const KeyJoin &join : walk.joins_that_filter(named, true))
+			joins.push_back(join);
 	for (const KeyJoin &join : joins) {
 		auto *subplan = reinterpret_cast<Expr *>(SS_process_sublinks(root, as_sublink(root, join), true));
 		RestrictInfo *condition = make_simple_restrictinfo(root, subplan);
