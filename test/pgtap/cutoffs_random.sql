@@ -83,7 +83,7 @@ BEGIN
 				' JOIN doc o ON team = kind AND o.doc < 20', ' RIGHT JOIN doc o ON o.doc = c.doc')
 			|| CASE query WHEN 'one.centre' THEN format(', (SELECT * FROM doc %s) one',
 				any_of('WHERE doc = 7', 'WHERE doc = x.doc - 1', 'ORDER BY doc DESC LIMIT 1', 'WHERE doc IN (7, 8)')) ELSE '' END
-			|| any_of('', '', ' WHERE kind = 3', ' WHERE id % 2 = 0', ' WHERE c.doc > 80', ' WHERE v IS NOT NULL', ' WHERE {D} > 0.05')],
+			|| any_of('', '', ' WHERE kind = 3', ' WHERE c.doc = x.doc', ' WHERE id % 2 = 0', ' WHERE c.doc > 80', ' WHERE v IS NOT NULL', ' WHERE {D} > 0.05')],
 		['D', format('(v %s %s)', any_of('<->', '<=>', '<#>'), query)]]
 	LOOP
 		statement := replace(statement, '{' || part[1] || '}', part[2]);
@@ -111,7 +111,8 @@ CREATE TABLE drawn AS SELECT name, any_statement(statement) AS statement,
 	format('SET ROLE %s; SET plan_cache_mode = %s; SET enable_seqscan = %s; SET %s', any_of('NONE', 'cutoff_reader'),
 		any_of('auto', 'force_generic_plan'), any_of('on', CASE name WHEN 'outer filter' THEN 'on' ELSE 'off' END),
 		any_of('work_mem = 64', 'hnsw.ef_search = 1', 'hnsw.rescore = off', 'hnsw.iterative_scan = relaxed_order',
-			'enable_partitionwise_aggregate = on', 'enable_hashagg = off')) AS settings
+			'enable_partitionwise_aggregate = on', 'enable_hashagg = off',
+			'parallel_setup_cost = 0; SET min_parallel_table_scan_size = 0; SET max_parallel_workers = 0')) AS settings
 FROM shape, generate_series(1, 80);
 CREATE TABLE outcome AS SELECT drawn.*, ours.*, theirs.result AS expected
 FROM drawn, run(statement, arguments, settings) ours,
@@ -121,6 +122,9 @@ SELECT is_empty(format('SELECT settings, statement, arguments, coalesce(result, 
 	WHERE name = %L AND (result = expected) IS NOT TRUE LIMIT 2', name), name || ' gives the rows of a sort') FROM shape;
 SELECT cmp_ok(count(*) FILTER (WHERE plan ~ CASE name WHEN 'outer filter' THEN 'Vector Search' ELSE 'Vector Cutoff' END),
 	'>=', 10::bigint, name || ' is often cut off') FROM outcome GROUP BY name;
+
+SELECT is_empty($$SELECT settings, statement FROM outcome WHERE plan ~ 'Vector Cutoff' AND plan !~ 'Vector Search' LIMIT 2$$,
+	'only a search is cut off');
 
 DROP OWNED BY cutoff_reader;
 DROP ROLE cutoff_reader;

@@ -23,6 +23,7 @@ extern "C" {
 }
 
 #include "pg/settings.h"
+#include "search/plan/no_sort.h"
 #include "search/plan/one_row_joins.h"
 #include "search/plan/query_level.h"
 #include "search/plan/reorder_path.h"
@@ -383,7 +384,12 @@ void use_cutoff(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *input, R
 		return;
 	const double wanted = root->limit_tuples > 0 ? root->limit_tuples : kUsualCount;
 	const double share = wanted / std::max(input->rows, wanted);
-	Path *ordered = get_cheapest_fractional_path_for_pathkeys(input->pathlist, root->query_pathkeys, nullptr, share);
+	List *searches = NIL;
+	ListCell *cell;
+	foreach (cell, input->pathlist)
+		if (has_order_of_search(static_cast<Path *>(lfirst(cell))))
+			searches = lappend(searches, lfirst(cell));
+	Path *ordered = get_cheapest_fractional_path_for_pathkeys(searches, root->query_pathkeys, nullptr, share);
 	if (ordered == nullptr || (stage == UPPERREL_WINDOW && !IsA(linitial(output->pathlist), WindowAggPath)))
 		return;
 	output->pathlist = list_make1(stage_over(root, *cutoff, output, make_cutoff_path(root, output, ordered, share)));

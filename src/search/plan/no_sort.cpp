@@ -117,6 +117,8 @@ struct OrderedInput {
 			foreach (cell, IsA(path, AppendPath) ? reinterpret_cast<const AppendPath *>(path)->subpaths
 												 : reinterpret_cast<const MergeAppendPath *>(path)->subpaths)
 				add(static_cast<const Path *>(lfirst(cell)));
+		} else if (IsA(path, ProjectionPath)) {
+			add(reinterpret_cast<const ProjectionPath *>(path)->subpath);
 		} else if (is_vector_path(path) && path->pathkeys != NIL) {
 			double share = 1;
 			foreach (cell, filter_of_path(path).implied)
@@ -138,8 +140,9 @@ struct OrderedInput {
 		const double wanted = reads_first_rows(root) ? std::min(likely_rows_wanted(root), passing) : passing;
 		const double read = std::clamp(passing * wanted / std::max(joined, 1.0), wanted, passing);
 		const bool is_counted = rows_wanted(root) > 0 && (cutoff == nullptr || cutoff->groups == NIL);
-		const Cost looping = is_counted ? std::max(read, std::min(rows_wanted(root), rows)) * hedge(loops, worst_loops)
-										: hedge(read, rows) * worst_loops;
+		const Cost loop = hedge(loops, worst_loops);
+		const Cost looping = is_counted ? std::max(read, std::min(rows_wanted(root), rows)) * loop
+										: hedge(read * loop, rows * worst_loops);
 		const Cost waste = (read - wanted) * kOperatorsPerLateRow * cpu_operator_cost + looping;
 		/* A score of a text or a multivector costs about as much as a page. */
 		return waste > std::max(unordered, has_no_rival ? kOperatorsOfFewSearches * cpu_operator_cost : 0) &&
@@ -185,6 +188,13 @@ void offer_searches(PlannerInfo *root, RelOptInfo *rel, const List *paths)
 			rel->pathlist = foreach_delete_current(rel->pathlist, cell);
 	rel->partial_pathlist = has_joins(root) ? rel->partial_pathlist : NIL;
 	add_path(rel, search);
+}
+
+bool has_order_of_search(const Path *path)
+{
+	OrderedInput input;
+	input.add(path);
+	return input.rows > 0;
 }
 
 void keep_order_of_search(PlannerInfo *root, RelOptInfo *rel)

@@ -20,6 +20,9 @@ void offer_searches(PlannerInfo *root, RelOptInfo *rel, const List *paths);
 /* Marks and prices a search of `rel` that is to be taken. offer_searches() does that for its own. */
 void leave_no_rival(PlannerInfo *root, RelOptInfo *rel, Path *search);
 
+/* Whether a search, and not a sort, gives this ordered path of a table or a join its order. */
+bool has_order_of_search(const Path *path);
+
 /* If `rel` is a parent of partitions or a join, and has all tables: leaves it only the paths in the order of such a
  * search. Removes those in the order of any search whose loops waste too much. */
 void keep_order_of_search(PlannerInfo *root, RelOptInfo *rel);
