@@ -108,6 +108,11 @@ FROM scan_of(filled('SELECT id FROM ranged WHERE v <=> %1$L < (SELECT 1.5)')) sc
 INSERT INTO ranged SELECT -id, tag, v FROM source WHERE id <= 200;
 SELECT is(count(*), 400::bigint, 'duplicates lie right at the bound, in lists and pending')
 FROM source a JOIN ranged b ON b.v <=> a.v <= 1e-7 WHERE a.id <= 200;
+CREATE TABLE shared AS SELECT id FROM ranged WHERE id % 3 = 0;
+ALTER TABLE shared ADD PRIMARY KEY (id);
+ANALYZE shared;
+SELECT is(scan_of(filled('SELECT id FROM ranged JOIN shared USING (id) ORDER BY v <=> %L LIMIT 10'))->>'Searches', '1',
+	'the keys of a join are fetched before the first search');
 DROP TABLE ranged;
 
 -- From here on, the index also serves searches that it cannot make cheaper.

@@ -156,6 +156,8 @@ public:
 	/* Fills the next batch from the same source. False if a new search must do that. */
 	virtual bool resume() = 0;
 	virtual void finish_batch() {}
+	/* How many lookups of a key one result is worth. That decides how long a list is fetched beforehand (key_list.h). */
+	virtual double lookups_per_result() const { return 1; }
 
 	/* The operator's result for a row of the batch, to the last bit. False if only the operator can tell. */
 	virtual bool operator_result(const FilteredRow &row, double *distance) const

@@ -25,6 +25,8 @@ public:
 	candidates::Stop walk() override;
 	void measure() override { search_by_operator(search_); }
 	bool resume() override;
+	/* A whole shortlist is tested at once. If a join drops some of it, a larger search follows. */
+	double lookups_per_result() const override { return 32; }
 	void explain(ExplainState *es) const override;
 
 private:

@@ -249,8 +249,9 @@ void take_lists(VectorScanState *state)
 	const ListFilter &lists = state->lists;
 	MemoryContext caller = MemoryContextSwitchTo(state->css.ss.ps.state->es_query_cxt);
 	FilterEstimates &estimates = state->search.query.estimates;
-	const double share = lists.share({estimates.limit > 0 ? estimates.limit : estimates.reach,
-									  estimates.members >= 0 ? estimates.members : estimates.rows});
+	const double lookups = estimates.limit * state->search.method->lookups_per_result();
+	const double share = lists.share(
+		{lookups > 0 ? lookups : estimates.reach, estimates.members >= 0 ? estimates.members : estimates.rows});
 	estimates.matches = std::max(state->plan.matches_without_lists * share, 1.0);
 	PlanBitmap &bitmap = state->search.bitmap;
 	list_free(std::exchange(bitmap.plans, NIL));
