@@ -188,7 +188,8 @@ server_start bulk "${settings[@]}" max_worker_processes=1 max_logical_replicatio
 prewarm
 is "$(graph_way)" copy "the copy's keeper leaves no slot for a merge worker"
 nodes=$(stats nodes)
-sql "$eager; $some_rows"
-at_least "$(stats nodes)" $((nodes + 1)) "so inserts spend their delay on merging"
+# On a busy machine, one statement's delay may suffice only for rows that the cancelled merges have placed.
+inserts_add_nodes() { sql "$eager; $some_rows" && stats "nodes > $nodes"; }
+eventually t inserts_add_nodes "so inserts spend their delay on merging"
 hnsw_sound "after delayed inserts"
 done_testing

@@ -73,10 +73,11 @@ is "$(sqlstate "SET ROLE stranger; SELECT reuse_buffers('large')")" 42501 "only 
 
 # ---- more than fits ----
 
-# The loader takes all free buffers. So the checks below read the catalog pages that they need now.
-sql "SELECT placement_state, buffered_bytes + cached_bytes = bytes FROM relation_memory('large_v')" >/dev/null
+# The loader takes all free buffers. So a later read may evict one of the few pages that only shared buffers had.
+in_memory="SELECT placement_state, buffered_bytes + cached_bytes > 0.98 * bytes FROM relation_memory('large_v')"
+sql "$in_memory" >/dev/null # reads its catalog pages now
 sql "ALTER INDEX large_v SET (placement = cached)"
-answers "SELECT placement_state, buffered_bytes + cached_bytes = bytes FROM relation_memory('large_v')" "loaded|t" \
+answers "$in_memory" "loaded|t" \
 	"what shared buffers cannot hold goes to the kernel's cache"
 is_loaded small_v "without evicting other pages"
 sql "ALTER INDEX large_v SET (placement = pinned)"
