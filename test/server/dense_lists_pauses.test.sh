@@ -16,7 +16,7 @@ done
 
 segment_and_pending
 must "DELETE FROM items WHERE id % 10 = 0"
-stop_at inverted_read:25 "SELECT compare(30, 5000)"
+stop_at inverted_read:25 "SET vecext.filter_strategy = lazy; SELECT compare(30, 5000)" # else so many rows come from the table
 must -c "VACUUM items" "CALL add_rows(100)"
 resume "a search is right when the table reuses the places of its rows"
 
