@@ -88,7 +88,7 @@ bool Collection::edit_attachment(const CollectionEdit &edit)
 /* A mapping of a second ago would put the value of a new column into the payload column, where that column hides it. */
 shard::UpdateOutcome Collection::update_attached(const model::UpdateOperation &operation, model::Deadline until)
 {
-	const postgres::RoomClaim room(added_bytes(operation));
+	const postgres::RoomClaim room(state()->stored.number, growth_of(operation));
 	remap();
 	return with_tables([&](const State &now) {
 		model::UpdateOperation fitted = operation;

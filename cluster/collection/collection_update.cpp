@@ -236,7 +236,7 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 	wait.end();
 	if (!columns)
 		throw waited_too_long(params);
-	const postgres::RoomClaim room(added_bytes(operation));
+	const postgres::RoomClaim room(state.stored.number, growth_of(operation));
 	const StatePtr now = this->state(); /* a recovery may have changed the ring */
 	const auto parts = now->shards.layout().split(std::move(operation));
 	ShardCalls<shard::UpdateOutcome> calls;

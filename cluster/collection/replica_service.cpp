@@ -62,9 +62,9 @@ public:
 	}
 
 	bool adds_data(const model::UpdateOperation &operation) override { return collection::adds_data(operation); }
-	uint64_t added_bytes(const model::UpdateOperation &operation) override
+	postgres::Growth growth_of(const model::UpdateOperation &operation) override
 	{
-		return collection::added_bytes(operation);
+		return collection::growth_of(operation);
 	}
 	bool is_indexed() override { return !alive()->state()->is_bare(*table_); }
 	void build_indexes() override { alive()->indexes().submit_table_build(table_); }

@@ -3,6 +3,7 @@
  */
 #include "postgres/disk_guard.h"
 
+#include <fmt/ranges.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -25,15 +26,20 @@ constexpr uint64_t kPlentyBytes = uint64_t{8} << 30;
 constexpr uint64_t kFastestBytesPerMillisecond = 2 << 20;
 constexpr uint64_t kCopiesOfData = 3; /* the table, an index and the log */
 
-/* Index builds, loads of snapshots, and all updates of points except their deletion.
- * A comment with the table's size can follow its name. */
+/* Index builds, loads of snapshots, and the backends that the pool has named. */
 constexpr char kCancelGrowth[] =
-	"SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' AND backend_type = 'client backend' "
+	"SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' "
 	"AND (pid IN (SELECT pid FROM pg_stat_progress_create_index UNION ALL "
 	"SELECT pid FROM pg_stat_progress_copy WHERE command = 'COPY FROM') "
-	"OR query ~ '(INSERT INTO|UPDATE) qdrant_storage[.][a-z0-9_]+( /[*][^*]*[*]/)? AS t ')";
+	"OR pid = ANY ('{{{}}}'))";
 
 DiskGuard *the_guard = nullptr;
+
+/* A checkpoint goes on after its statement's deadline. */
+void checkpoint(Connection &connection, Deadline deadline)
+{
+	connection.command("CHECKPOINT", deadline);
+}
 
 } /* namespace */
 
@@ -107,6 +113,18 @@ void DiskGuard::claim(uint64_t bytes)
 	claimed_ += bytes;
 }
 
+void DiskGuard::begin_growth(int backend)
+{
+	const std::lock_guard lock(growing_mutex_);
+	growing_.insert(backend);
+}
+
+void DiskGuard::end_growth(int backend)
+{
+	const std::lock_guard lock(growing_mutex_);
+	growing_.erase(backend);
+}
+
 bool DiskGuard::is_full()
 {
 	if (has_plenty_)
@@ -172,7 +190,11 @@ void DiskGuard::cancel_growth(const DiskSpace &disk)
 	if (disk.free >= 6 * step || disk.free + step > most_free_)
 		return;
 	note_shortage();
-	if (send(kCancelGrowth))
+	const auto cancel = [this](Connection &connection, Deadline deadline) {
+		const std::lock_guard lock(growing_mutex_);
+		connection.command(fmt::format(kCancelGrowth, fmt::join(growing_, ",")), deadline);
+	};
+	if (send(cancel))
 		most_free_ = disk.free;
 }
 
@@ -211,11 +233,11 @@ void DiskGuard::tend_wal(const DiskSpace &disk)
 		wal_.allocate();
 	const uint64_t limit = server_->fit_wal_to_disk() << 20;
 	const bool can_checkpoint = disk.free > (1 << 20) && steady_clock::now() >= next_checkpoint_;
-	if (is_full() && can_checkpoint && wal_.bytes() > 2 * limit && send("CHECKPOINT"))
+	if (is_full() && can_checkpoint && wal_.bytes() > 2 * limit && send(checkpoint))
 		next_checkpoint_ = steady_clock::now() + 10s;
 	else if (can_checkpoint &&
 			 trimming_.is_due(steady_clock::now(), wal_.bytes(), [&] { return wal_.table_bytes(); }) &&
-			 send("CHECKPOINT"))
+			 send(checkpoint))
 		trimming_.note_checkpoint();
 }
 
@@ -229,16 +251,16 @@ void DiskGuard::run_retries(const DiskSpace &disk)
 	due.mapped()();
 }
 
-/* In another thread, since the server may be slow now. False while the last statement runs.
- * A checkpoint goes on after its statement's deadline. */
-bool DiskGuard::send(const char *sql)
+/* In another thread, since the server may be slow now. False while the last statement runs. */
+bool DiskGuard::send(std::function<void(Connection &, Deadline)> work)
 {
 	if (sending_.valid() && sending_.wait_for(0s) != std::future_status::ready)
 		return false;
-	sending_ = std::async(std::launch::async, [this, sql] {
+	sending_ = std::async(std::launch::async, [this, work = std::move(work)] {
 		try {
 			const Deadline deadline = steady_clock::now() + 2s;
-			Connection(conninfo_, deadline).command(sql, deadline);
+			Connection connection(conninfo_, deadline);
+			work(connection, deadline);
 		} catch (const std::exception &error) {
 			spdlog::debug("the guard of the disk got no answer from PostgreSQL: {}", error.what());
 		}
@@ -248,7 +270,7 @@ bool DiskGuard::send(const char *sql)
 
 /* ---- disk_room.h ---- */
 
-RoomClaim::RoomClaim(uint64_t bytes) : bytes_(kCopiesOfData * bytes)
+RoomClaim::RoomClaim(uint64_t, Growth growth) : bytes_(kCopiesOfData * growth.bytes), adds_rows_(growth.adds_rows)
 {
 	if (bytes_ == 0)
 		make_disk_room();
@@ -260,6 +282,18 @@ RoomClaim::~RoomClaim()
 {
 	if (the_guard)
 		the_guard->end_claim(bytes_);
+}
+
+void begin_growth(int backend)
+{
+	if (the_guard)
+		the_guard->begin_growth(backend);
+}
+
+void end_growth(int backend)
+{
+	if (the_guard)
+		the_guard->end_growth(backend);
 }
 
 bool is_disk_guarded()

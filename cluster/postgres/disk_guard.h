@@ -14,13 +14,17 @@
 #include <future>
 #include <map>
 #include <mutex>
+#include <set>
 
 #include "base/scheduling/periodic_task.h"
 #include "logging/failures.h"
+#include "model/deadline.h"
 #include "postgres/disk_reserve.h"
 #include "postgres/embedded_server.h"
 
 namespace vecext::postgres {
+
+class Connection;
 
 class DiskGuard {
 public:
@@ -38,6 +42,8 @@ public:
 	/* See disk_room.h. */
 	void claim(uint64_t bytes);
 	void end_claim(uint64_t bytes) { claimed_ -= bytes; }
+	void begin_growth(int backend);
+	void end_growth(int backend);
 	DiskSpace space() const { return DiskSpace::at(storage_); }
 	bool is_full();
 	void make_room();
@@ -59,7 +65,7 @@ private:
 	void refill_reserve(const DiskSpace &disk);
 	void tend_wal(const DiskSpace &disk);
 	void run_retries(const DiskSpace &disk);
-	bool send(const char *sql);
+	bool send(std::function<void(Connection &, model::Deadline)> work);
 
 	const std::string storage_;
 	const WalFiles wal_;
@@ -71,6 +77,9 @@ private:
 	DiskReserve reserve_;
 	bool is_full_ = false;
 	std::multimap<uint64_t, std::function<void()>> retries_; /* by the room, with the log, that they wait for */
+
+	std::mutex growing_mutex_; /* held during a cancel */
+	std::set<int> growing_;
 
 	/* The thread's own. */
 	EmbeddedServer *server_ = nullptr;

@@ -10,15 +10,27 @@
 #include <cstdint>
 #include <functional>
 
+#include "base/scheduling/adds_rows.h"
 #include "postgres/disk_reserve.h"
 
 namespace vecext::postgres {
 
-/* Room for `bytes` of new data with their log and indexes, which others cannot claim meanwhile.
- * An update that adds nothing claims 0 bytes. It is never refused, and may draw on the reserve. */
+/* What one or more updates do to the disk. */
+struct Growth {
+	uint64_t bytes = 0;     /* of new data, as far as they are known in advance */
+	bool adds_rows = false; /* or versions of rows; only a deletion of points adds none */
+
+	Growth &operator+=(const Growth &other) { return *this = {bytes + other.bytes, adds_rows || other.adds_rows}; }
+};
+
+/* Room for new data with their log and indexes, which others cannot claim meanwhile. A claim of 0 bytes is never
+ * refused, and may draw on the reserve.
+ *
+ * It lives on the stack of the thread that sends the statements. If they add rows, the guard cancels them
+ * before the disk is full. They then throw kInsufficientStorage. */
 class RoomClaim {
 public:
-	explicit RoomClaim(uint64_t bytes); /* throws kInsufficientStorage */
+	RoomClaim(uint64_t collection, Growth growth); /* throws kInsufficientStorage */
 	~RoomClaim();
 
 	RoomClaim(const RoomClaim &) = delete;
@@ -26,7 +38,12 @@ public:
 
 private:
 	const uint64_t bytes_;
+	const scheduling::AddsRows adds_rows_;
 };
+
+/* The pool names each backend that it lends to a thread which adds rows. No cancel arrives after the second call. */
+void begin_growth(int backend);
+void end_growth(int backend);
 
 bool is_disk_guarded();
 DiskSpace guarded_disk(); /* all 0 without a guard */

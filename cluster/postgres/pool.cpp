@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "base/scheduling/lanes.h"
+#include "postgres/disk_room.h"
 #include "postgres/fail_fast.h"
 #include "postgres/session_wait.h"
 #include "postgres/sql_error.h"
@@ -220,6 +221,8 @@ Pool::Taken Pool::acquire(Deadline deadline, Deadline give_up)
 		taken.member.core = std::nullopt;
 	if (niceness_ > 0)
 		lower_priorities();
+	if (scheduling::AddsRows::holds())
+		begin_growth(taken.member.backend);
 	return taken;
 }
 
@@ -422,6 +425,8 @@ bool Pool::keeps(const Taken &taken) const
 void Pool::give_back(Taken taken)
 {
 	Member &member = taken.member;
+	if (scheduling::AddsRows::holds())
+		end_growth(member.backend);
 	{
 		const std::lock_guard lock(mutex_);
 		(taken.spare ? spares_ : taken_)--;

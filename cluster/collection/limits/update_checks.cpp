@@ -29,12 +29,12 @@ bool adds_data(const model::UpdateOperation &operation)
 		   std::holds_alternative<model::OverwritePayload>(operation);
 }
 
-uint64_t added_bytes(const model::UpdateOperation &operation)
+postgres::Growth growth_of(const model::UpdateOperation &operation)
 {
 	constexpr uint64_t kRowBytes = 64;
 	if (!adds_data(operation))
-		return 0;
-	return std::visit(
+		return {0, !std::holds_alternative<model::DeletePoints>(operation)};
+	const uint64_t bytes = std::visit(
 		[](const auto &request) -> uint64_t {
 			const Traffic traffic = traffic_of(request);
 			if constexpr (requires { request.points; })
@@ -43,6 +43,7 @@ uint64_t added_bytes(const model::UpdateOperation &operation)
 				return (traffic.payload_bytes + kRowBytes) * std::max<uint64_t>(request.selection.ids.size(), 1);
 		},
 		operation);
+	return {bytes, true};
 }
 
 void check_prepared(const shard::ShardSchema &schema, const shard::Columns &known,

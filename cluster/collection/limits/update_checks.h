@@ -4,6 +4,7 @@
 #pragma once
 
 #include "model/update.h"
+#include "postgres/disk_room.h"
 #include "shard/shard_schema.h"
 
 namespace vecext::collection {
@@ -11,8 +12,8 @@ namespace vecext::collection {
 /* Whether quotas and size limits apply. */
 bool adds_data(const model::UpdateOperation &operation);
 
-/* Roughly what its rows take, or 0 if it adds no data. The points that a filter selects count as one. */
-uint64_t added_bytes(const model::UpdateOperation &operation);
+/* Roughly what its rows take, or 0 bytes if it adds no data. The points that a filter selects count as one. */
+postgres::Growth growth_of(const model::UpdateOperation &operation);
 
 /* Checks that an operation which was prepared for the columns `known` still fits the schema.
  * A vector that was created anew may have another distance, for which the values were not

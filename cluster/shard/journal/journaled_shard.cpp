@@ -159,7 +159,7 @@ Executed JournaledShard::commit_operation(const ShardSchema &schema, const Updat
 	if (adds_data)
 		host_->check_growth();
 	host_->check_prepared(schema, request);
-	const postgres::RoomClaim room(host_->added_bytes(request.operation));
+	const postgres::RoomClaim room(tables_.collection, host_->growth_of(request.operation));
 	const Position before = whole_position(), next{leadership.epoch, before.operation + 1};
 	if (next.epoch < before.epoch)
 		throw replica_busy(fmt::format("the replica is in epoch {}, not {}", before.epoch, next.epoch));
@@ -201,10 +201,10 @@ void JournaledShard::commit_changes(const AdoptedSchema &adopted, std::span<cons
 		return;
 	if (std::ranges::any_of(decoded, &journal::Change::adds_data))
 		host_->check_growth();
-	uint64_t added_bytes = 0;
+	postgres::Growth growth;
 	for (const journal::Change &change : decoded)
-		added_bytes += change.adds_data() ? change.ByteSizeLong() : 0;
-	const postgres::RoomClaim room(added_bytes);
+		growth += {change.adds_data() ? change.ByteSizeLong() : 0, change.rows().kind() != journal::Rows::DELETED};
+	const postgres::RoomClaim room(tables_.collection, growth);
 	std::vector<const journal::Entry *> entries;
 	entries.reserve(decoded.size());
 	for (const journal::Change &change : decoded)
@@ -263,7 +263,7 @@ void JournaledShard::apply_patch(const replica::Patch &patch)
 			(decoded.has_common() && status.history.at(common.operation) != common))
 			return;
 		/* A whole replica may be a member that must stay. Its refusal would block deletions too. */
-		const postgres::RoomClaim room(status.is_whole() ? 0 : patch.body->size());
+		const postgres::RoomClaim room(tables_.collection, {status.is_whole() ? 0 : patch.body->size(), true});
 		Journal::Transaction transaction = journal_.begin(status.is_whole() ? 0 : common.operation);
 		write_patch(tables_, adopted, status, decoded, &transaction.statements);
 		journal_.commit(transaction);

@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 
+#include "postgres/disk_room.h"
 #include "shard/local_shard.h"
 #include "shard/replica_storage.h"
 
@@ -26,7 +27,7 @@ public:
 	virtual bool with_columns(std::chrono::steady_clock::time_point until, const Work &work) = 0;
 
 	virtual bool adds_data(const model::UpdateOperation &operation) = 0;
-	virtual uint64_t added_bytes(const model::UpdateOperation &operation) = 0;
+	virtual postgres::Growth growth_of(const model::UpdateOperation &operation) = 0;
 	virtual bool has_room(uint8_t free_percent) = 0; /* on the disk, and within the quota */
 
 	virtual bool is_indexed() = 0;
