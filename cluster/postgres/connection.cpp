@@ -217,7 +217,7 @@ Result Connection::execute(const std::string &sql, const Parameters &parameters,
 
 Result Connection::execute_all(std::span<const Statement> statements, Deadline deadline)
 {
-	const StatementSpan span(statements.empty() ? std::string_view() : statements.front().sql, backend());
+	const StatementSpan span(statements.empty() ? std::string_view() : statements.back().sql, backend());
 	if (statements.size() > 1)
 		span.set_number(tracing::kDbBatchSize, static_cast<int64_t>(statements.size()));
 	begin_pipeline(deadline);

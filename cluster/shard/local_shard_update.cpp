@@ -58,7 +58,10 @@ void LocalShard::record(const std::string &change, postgres::Parameters *paramet
 {
 	const uint64_t number = operation_ + 1;
 	const std::string sql = recorded_change_sql(change, state_.collection, state_.shard, number, parameters);
-	const postgres::Result result = pool_->updates().execute(model::kNoDeadline, sql, *parameters);
+	const postgres::Statement statements[] = {{.sql = kPreferIndexes}, {std::move(*parameters), sql}};
+	const postgres::Result result = pool_->updates().run(model::kNoDeadline, [&](postgres::Connection &connection) {
+		return connection.execute_all(statements, model::kNoDeadline);
+	});
 	if (result.rows() != 1)
 		throw model::internal("the shard is not in the catalog");
 	set_counters(number, static_cast<uint64_t>(result.integer(0, 0)));

@@ -118,9 +118,11 @@ private:
 
 	void execute(const shard::UpdateTarget &table, const model::UpdateOperation &operation)
 	{
-		const shard::UpdateStatement statement = shard::update_statement(table, operation);
-		target_.connection.execute("WITH changed AS (" + statement.sql + ") SELECT", statement.parameters,
-								   model::kNoDeadline);
+		shard::UpdateStatement update = shard::update_statement(table, operation);
+		const postgres::Statement statements[] = {
+			{.sql = shard::kPreferIndexes},
+			{std::move(update.parameters), "WITH changed AS (" + update.sql + ") SELECT"}};
+		target_.connection.execute_all(statements, model::kNoDeadline);
 	}
 
 	/* False for an operation that did nothing. Qdrant logs an operation before it checks it. */

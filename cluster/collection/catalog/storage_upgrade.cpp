@@ -6,6 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include "collection/catalog/dropped_columns.h"
+#include "collection/catalog/shard_laps.h"
 #include "model/error.h"
 #include "postgres/own_names.h"
 #include "postgres/sql_error.h"
@@ -246,6 +247,7 @@ void upgrade_storage(postgres::Pool &pool)
 			connection.command("UPDATE qdrant_storage.format SET version = version + 1");
 		}
 		restore_dropped_columns(connection);
+		connection.command(kAddShardLaps);
 		return connection.command("COMMIT");
 	});
 	pool.run(model::kNoDeadline, shorten_pending_lists);

@@ -20,7 +20,7 @@ constexpr char kChangesSql[] = R"(SELECT s.operation, c.last_column::bigint, j.o
 FROM qdrant_storage.shards s JOIN qdrant_storage.collections c ON c.number = s.collection LEFT JOIN (
 	SELECT operation, ids, sum(cardinality(ids)) OVER (ORDER BY operation) - cardinality(ids) AS ids_before
 	FROM (SELECT * FROM qdrant_storage.journal WHERE {own} AND operation > {after} ORDER BY operation LIMIT {most}) AS next
-) AS j ON ids_before < {enough} WHERE {own} ORDER BY j.operation)";
+) AS j ON ids_before < {enough} WHERE {row} ORDER BY j.operation)";
 
 enum ChangesColumn : uint8_t { kNewest, kColumns, kEntry, kHasIds, kEntryIds };
 
@@ -31,10 +31,11 @@ ChangedIds read_changed_ids(postgres::Pool &pool, uint64_t collection, model::Sh
 {
 	postgres::Parameters parameters(pool.types());
 	const uint64_t after = std::min<uint64_t>(read.after.value_or(UINT64_MAX), INT64_MAX);
-	const std::string sql = fmt::format(
-		fmt::runtime(kChangesSql), fmt::arg("own", fmt::format("collection = {} AND shard = {}", collection, shard)),
-		fmt::arg("after", add_unsigned(&parameters, after)), fmt::arg("most", kMostOperations),
-		fmt::arg("enough", kEnoughIds));
+	const std::string own = fmt::format("collection = {} AND shard = {}", collection, shard);
+	const std::string sql =
+		fmt::format(fmt::runtime(kChangesSql), fmt::arg("own", own), fmt::arg("row", in_last_lap(own)),
+					fmt::arg("after", add_unsigned(&parameters, after)), fmt::arg("most", kMostOperations),
+					fmt::arg("enough", kEnoughIds));
 	const postgres::Result rows = pool.execute(deadline, sql, parameters);
 	if (rows.rows() == 0)
 		throw replica_busy("the shard has left this peer");

@@ -173,12 +173,13 @@ Statement Journal::prune(Position base) const
 	Statement statement;
 	const std::string epoch = add_unsigned(&statement.parameters, base.epoch);
 	statement.sql = fmt::format(
-		"WITH moved AS (UPDATE qdrant_storage.shards SET base_epoch = {1}, base_operation = {2} WHERE {0}),"
+		"WITH moved AS (UPDATE qdrant_storage.shards SET base_epoch = {1}, base_operation = {2} WHERE {5}),"
 		" oldest AS (SELECT operation, written FROM qdrant_storage.journal WHERE {0} ORDER BY operation LIMIT {3})"
 		" DELETE FROM qdrant_storage.journal WHERE {0} AND operation <= least({2}, coalesce("
 		"(SELECT operation - 1 FROM oldest WHERE written > now() - interval '{4} s' LIMIT 1),"
 		" (SELECT max(operation) FROM oldest)))",
-		tables_.own, epoch, add_unsigned(&statement.parameters, base.operation), kPrunedAtOnce, kRequestMemory.count());
+		tables_.own, epoch, add_unsigned(&statement.parameters, base.operation), kPrunedAtOnce, kRequestMemory.count(),
+		in_last_lap(tables_.own));
 	return statement;
 }
 
@@ -263,11 +264,13 @@ Statement arrive_at(const ReplicaTables &tables, Position position, uint64_t poi
 	Statement update;
 	const std::string epoch = add_unsigned(&update.parameters, position.epoch);
 	const std::string operation = add_unsigned(&update.parameters, position.operation);
+	const std::string own = add_own(&update.parameters, tables);
 	update.sql = fmt::format(
-		"UPDATE qdrant_storage.shards SET epoch = {1}, operation = {2} WHERE {0} RETURNING CASE"
+		"UPDATE qdrant_storage.shards SET epoch = {1}, {2} WHERE {5} RETURNING CASE"
 		" WHEN points <> {3} AND copy_from IS NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {0})"
 		" THEN qdrant_storage.fail('{4}', format('it counts %s points instead of %s', points, {3})) END",
-		add_own(&update.parameters, tables), epoch, operation, add_unsigned(&update.parameters, points), kRowsDiverged);
+		own, epoch, assign_operation(operation), add_unsigned(&update.parameters, points), kRowsDiverged,
+		in_last_lap(own));
 	return update;
 }
 

@@ -342,7 +342,7 @@ std::shared_ptr<ReplicaStorage> open_journaled_shard(const std::shared_ptr<postg
 	const ReplicaTables tables{shard->table(),
 							   fmt::format("{}, {}", collection, shard->id()),
 							   own,
-							   fmt::format("{} AND stamp = {}", own, shard->stamp()),
+							   fmt::format("{} AND stamp = {}", in_last_lap(own), shard->stamp()),
 							   collection,
 							   shard->id(),
 							   shard->stamp()};

@@ -16,7 +16,7 @@ total AS (SELECT coalesce(sum(added), 0) AS added, count(*) > {most_ids} AS over
 	greatest(sum(size), (count(*) + {entry_ids}) * {id_weight}) AS weight FROM changed),
 noted AS (INSERT INTO qdrant_storage.journal SELECT {key}, {operation}, {epoch}, {request}, clock_timestamp(), weight,
 	ARRAY(SELECT id FROM changed WHERE NOT overflows), {missing}, {resume} FROM total),
-counted AS (UPDATE qdrant_storage.shards SET epoch = {epoch}, operation = {operation}, points = points + added,
+counted AS (UPDATE qdrant_storage.shards SET epoch = {epoch}, {advance}, points = points + added,
 	base_epoch = CASE WHEN overflows THEN {epoch} ELSE base_epoch END,
 	base_operation = CASE WHEN overflows THEN {operation} ELSE base_operation END
 	FROM total WHERE {own} RETURNING points, weight, overflows)
@@ -71,16 +71,17 @@ LeaderStatement::LeaderStatement(const ReplicaTables &tables, const ShardSchema 
 
 	using fmt::arg;
 	postgres::Parameters *parameters = &update.parameters;
-	std::string sql = fmt::format(
-		fmt::runtime(kLeaderSql), arg("update", update.sql), arg("size", row_size_sql(written)),
-		arg("returned", select_list(returned)), arg("key", tables.key), arg("own", tables.own),
-		arg("most_ids", operation.has_followers ? uint64_t{INT64_MAX} : Retention::kMostIds),
-		arg("entry_ids", Retention::kEntryIds), arg("id_weight", operation.id_weight),
-		arg("has_followers", operation.has_followers), arg("epoch", add_unsigned(parameters, operation.position.epoch)),
-		arg("operation", add_unsigned(parameters, operation.position.operation)),
-		arg("request", parameters->add(entry->request(), "uuid")),
-		arg("missing", add_optional_id(update.missing, parameters, entry->mutable_missing())),
-		arg("resume", add_optional_id(update.resume, parameters, entry->mutable_resume())));
+	const std::string number = add_unsigned(parameters, operation.position.operation);
+	std::string sql =
+		fmt::format(fmt::runtime(kLeaderSql), arg("update", update.sql), arg("size", row_size_sql(written)),
+					arg("returned", select_list(returned)), arg("key", tables.key), arg("own", in_last_lap(tables.own)),
+					arg("most_ids", operation.has_followers ? uint64_t{INT64_MAX} : Retention::kMostIds),
+					arg("entry_ids", Retention::kEntryIds), arg("id_weight", operation.id_weight),
+					arg("has_followers", operation.has_followers),
+					arg("epoch", add_unsigned(parameters, operation.position.epoch)), arg("operation", number),
+					arg("advance", assign_operation(number)), arg("request", parameters->add(entry->request(), "uuid")),
+					arg("missing", add_optional_id(update.missing, parameters, entry->mutable_missing())),
+					arg("resume", add_optional_id(update.resume, parameters, entry->mutable_resume())));
 	out->push_back({std::move(update.parameters), std::move(sql)});
 }
 

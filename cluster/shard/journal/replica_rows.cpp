@@ -121,7 +121,7 @@ std::string counting_sql(const ReplicaTables &tables, const std::string &change)
 {
 	return fmt::format("WITH changed AS ({}) UPDATE qdrant_storage.shards"
 					   " SET points = greatest(0, points + (SELECT coalesce(sum(added), 0) FROM changed)) WHERE {}",
-					   change, tables.own);
+					   change, in_last_lap(tables.own));
 }
 
 bool have_same_shape(const journal::Rows &a, const journal::Rows &b)

@@ -13,6 +13,7 @@
 #include "postgres/connection.h"
 #include "shard/journal/journal_codec.h"
 #include "shard/local_replicas.h"
+#include "shard/sql/shard_row.h"
 
 namespace vecext::shard {
 
@@ -69,7 +70,7 @@ inline std::string add_own(postgres::Parameters *parameters, const ReplicaTables
 
 inline std::string add_row(postgres::Parameters *parameters, const ReplicaTables &tables)
 {
-	const std::string own = add_own(parameters, tables);
+	const std::string own = in_last_lap(add_own(parameters, tables));
 	return own + " AND stamp = " + add_unsigned(parameters, tables.stamp);
 }
 

@@ -9,6 +9,7 @@
 #include "postgres/nul_escape.h"
 #include "postgres/own_names.h"
 #include "shard/sql/read_statements.h"
+#include "shard/sql/shard_row.h"
 
 namespace vecext::shard {
 
@@ -18,33 +19,20 @@ namespace {
 
 constexpr uint64_t kMostFacetHits = INT32_MAX / 2;
 
-/* One row, for a statement that names the table only in an argument. It locks the table, so PostgreSQL looks the
- * name up again if a recovery has replaced it. */
-std::string from_lock_on(const std::string &table)
-{
-	return " FROM (SELECT count(*) FROM " + table + " WHERE false) AS locked";
-}
-
 /* One row with `points`, which belongs to the same snapshot as the table's rows. */
 std::string from_own_counters(const OwnTarget &target)
 {
 	const std::string own = fmt::format("collection = {} AND shard = {}", target.collection, target.shard);
 	return from_lock_on(target.table) +
 		   fmt::format(", (SELECT points + (SELECT coalesce(sum(added), 0) FROM {0}.sql_writes WHERE {1})"
-					   " AS points FROM {0}.shards WHERE {1} OFFSET 0) AS counters",
-					   kStorageSchema, own);
+					   " AS points FROM {0}.shards WHERE {2} OFFSET 0) AS counters",
+					   kStorageSchema, own, in_last_lap(own));
 }
 
 std::string from_surplus(const OwnTarget &target, const FilterDifference &filter, Parameters *parameters)
 {
 	const std::string rows = from_matches(target, &*filter.surplus, parameters);
 	return " FROM (SELECT *" + rows + " OFFSET 0) AS t" + where_sql(target, filter.whole.get(), parameters);
-}
-
-std::string index_count_sql(const OwnTarget &target, const std::string &query, bool exact = true)
-{
-	return postgres::own_call("payload_count(regclass, jsonb, boolean, name)",
-							  {postgres::quote_literal(target.table), query, fmt::to_string(exact), "'payload'"});
 }
 
 /* The FROM clause must have `points`. */

@@ -82,6 +82,17 @@ std::string has_value_sql(const std::string &payload, const std::string &path, m
 							  {payload, postgres::path_literal(path), field_type_sql(type)});
 }
 
+std::string from_lock_on(const std::string &table)
+{
+	return " FROM (SELECT count(*) FROM " + table + " WHERE false) AS locked";
+}
+
+std::string index_count_sql(const OwnTarget &target, const std::string &query, bool exact)
+{
+	return postgres::own_call("payload_count(regclass, jsonb, boolean, name)",
+							  {postgres::quote_literal(target.table), query, fmt::to_string(exact), "'payload'"});
+}
+
 bool can_find_first_by_key()
 {
 	return postgres::has_own(kFirstById) || postgres::has_own(kFirstByAnyKey);

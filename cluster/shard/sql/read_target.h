@@ -53,6 +53,13 @@ std::string field_type_sql(model::PayloadFieldType type);
 
 std::string has_value_sql(const std::string &payload, const std::string &path, model::PayloadFieldType type);
 
+/* One row, for a statement that names the table only in an argument. It locks the table, so PostgreSQL looks the
+ * name up again if a recovery has replaced it. */
+std::string from_lock_on(const std::string &table);
+
+/* The number of matches of `query`. */
+std::string index_count_sql(const OwnTarget &target, const std::string &query, bool exact = true);
+
 /* False if the extension is older than 0.5.0, and another role could overload its function. */
 bool can_find_first_by_key();
 

@@ -6,13 +6,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <functional>
 #include <map>
 #include <set>
 
 #include "postgres/own_names.h"
-#include "shard/sql/filter_sql.h"
 #include "shard/sql/point_rows.h"
+#include "shard/sql/shard_row.h"
+#include "shard/sql/update_selection.h"
 #include "shard/sql/vector_rows.h"
 #include "shard/sql/vector_sql.h"
 
@@ -29,7 +29,6 @@ namespace {
  * id is missing. */
 constexpr size_t kChunk = 32;
 
-constexpr int kPartPoints = 10'000;
 constexpr size_t kPartBytes = size_t{16} << 20; /* of payloads, as they are stored */
 
 template <class T> std::string ids_sql(const std::vector<const T *> &points, Parameters *parameters)
@@ -62,6 +61,36 @@ std::string unless_applied(const UpdateTarget &target, const std::string &condit
 	return target.is_repeated ? "(" + condition + ") AND t.version < " + version_sql(target, parameters) : condition;
 }
 
+/* The columns of t that an update assigns, beside their new values. */
+class NewValues {
+public:
+	void add_payload(const std::string &value) { add("payload", value); }
+
+	/* The column's type may round the value. */
+	void add_vector(const VectorColumn &vector, const std::string &value)
+	{
+		add(vector.column, fmt::format("({})::{}", value, postgres::type_sql(column_type(vector))));
+	}
+
+	/* Whether the row must be written. Images are compared, since 1.0 = 1 and -0 = 0. A row that another transaction
+	 * may hold is written too, so that the update waits for it. An upsert leaves its own id in xmax. */
+	std::string differ_sql() const
+	{
+		return fmt::format("((t.xmax <> 0 AND t.xmax <> t.xmin) OR record_image_ne(ROW({}), ROW({})))",
+						   fmt::join(stored_, ", "), fmt::join(values_, ", "));
+	}
+
+private:
+	void add(const std::string &column, const std::string &value)
+	{
+		stored_.push_back("t." + column);
+		values_.push_back(value);
+	}
+
+	std::vector<std::string> stored_, values_;
+};
+
+/* Unchanged points are left out before the INSERT. ON CONFLICT would lock their rows, and so write their pages. */
 std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &upsert, Parameters *parameters)
 {
 	const auto points = unique_by_id(upsert.points);
@@ -70,6 +99,8 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 	std::string columns = "id, version, payload", values = "u.id, " + version + ", coalesce(u.payload, '{}')";
 	std::string replaced = "version = " + version + ", payload = coalesce(u.payload, '{}')";
 	std::string excluded = "version = excluded.version, payload = excluded.payload";
+	NewValues next;
+	next.add_payload("coalesce(u.payload, '{}')");
 	for (const VectorColumn &vector : target.schema.vectors) {
 		const VectorRows rows = vector_rows(vector, points, parameters);
 		if (!rows.array.empty()) {
@@ -78,6 +109,7 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 		}
 		columns += ", " + vector.column;
 		values += ", " + rows.value;
+		next.add_vector(vector, rows.value);
 		replaced += ", " + vector.column + " = " + rows.value;
 		excluded += ", " + vector.column + " = " + replacement_sql(vector.column, "excluded." + vector.column);
 	}
@@ -89,18 +121,19 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 		return insert + " ON CONFLICT (id) DO NOTHING RETURNING 1 AS added";
 	std::string condition = only_inserts ? "false" : "true";
 	if (upsert.update_filter && !only_inserts)
-		condition = filter_sql(*upsert.update_filter, target.schema, parameters);
+		condition = row_test_sql(*upsert.update_filter, target.schema, parameters);
 	if (upsert.mode == model::UpdateMode::kUpdateOnly || target.is_repeated)
 		return "UPDATE " + target.table + " AS t SET " + replaced + " FROM " + rows + " WHERE " + has_same_id() +
-			   " AND " + unless_applied(target, condition, parameters) + " RETURNING 0 AS added";
-	return insert + " ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " + condition +
+			   " AND " + unless_applied(target, condition, parameters) + " AND " + next.differ_sql() +
+			   " RETURNING 0 AS added";
+	return insert + " WHERE (SELECT " + next.differ_sql() + " FROM " + target.table + " AS t WHERE " + has_same_id() +
+		   ") IS NOT FALSE ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " + condition +
 		   " RETURNING (t.xmax = 0)::int AS added";
 }
 
 /* Visits an operation, and fills in `out`. */
 struct UpdateWriter {
 	using enum UpdateStatement::Effect;
-	using Condition = std::function<std::string(Parameters *)>;
 
 	const UpdateTarget &target;
 	UpdateStatement &out;
@@ -138,8 +171,8 @@ struct UpdateWriter {
 	void operator()(const model::DeletePoints &request)
 	{
 		const model::PointSelection &selection = request.selection;
-		const std::string condition = selection.filter && !selection.has_ids ? matching(*selection.filter)
-																			 : among(selection.ids, &out.parameters);
+		const std::string condition =
+			selection.filter && !selection.has_ids ? matching({*selection.filter}, "") : among(selection.ids, "");
 		out.effect = kDeletion;
 		out.sql = "DELETE FROM " + target.table + " AS t WHERE " + unless_applied(target, condition, &out.parameters) +
 				  " RETURNING -1 AS added";
@@ -166,7 +199,7 @@ struct UpdateWriter {
 															 {"t.payload", out.parameters.add_texts(request.keys)}));
 	}
 
-	void operator()(const model::ClearPayload &request) { assign_payload(request.selection, "'{}'"); }
+	void operator()(const model::ClearPayload &request) { assign_payload(request.selection, "'{}'::jsonb"); }
 
 	void operator()(const model::UpdateVectors &request)
 	{
@@ -178,6 +211,7 @@ struct UpdateWriter {
 		const auto points = unique_by_id(merged);
 
 		std::string arrays = ids_sql(points, &out.parameters), names = "id", set;
+		NewValues next;
 		for (const VectorColumn &vector : target.schema.vectors) {
 			const auto names_it = [&](const auto *point) {
 				return find_vector(point->vectors, vector.name) != nullptr;
@@ -189,12 +223,14 @@ struct UpdateWriter {
 				arrays += ", " + rows.array;
 				names += ", " + vector.column;
 			}
-			set += ", " + vector.column + " = coalesce(" + rows.value + ", t." + vector.column + ")";
+			const std::string value = "coalesce(" + rows.value + ", t." + vector.column + ")";
+			set += ", " + vector.column + " = " + value;
+			next.add_vector(vector, value);
 			out.vectors.push_back(vector.column);
 		}
-		std::string condition = has_same_id();
+		std::string condition = has_same_id() + " AND " + next.differ_sql();
 		if (request.update_filter)
-			condition += " AND " + filter_sql(*request.update_filter, target.schema, &out.parameters);
+			condition += " AND " + row_test_sql(*request.update_filter, target.schema, &out.parameters);
 		out.effect = kVectors;
 		update(set + " FROM " + unnest_sql(arrays, names), condition);
 	}
@@ -203,20 +239,25 @@ struct UpdateWriter {
 	void operator()(const model::DeleteVectors &request)
 	{
 		std::string set;
+		NewValues next;
 		for (const std::string &name : std::set(request.names.begin(), request.names.end())) {
 			out.vectors.push_back(target.schema.vector(name).column);
 			set += ", " + out.vectors.back() + " = NULL";
+			next.add_vector(target.schema.vector(name), "NULL");
 		}
 		const model::PointSelection &selection = request.selection;
 		out.effect = kVectors;
-		update(set, selection.filter && selection.has_ids ? either(reached(selection.ids), *selection.filter)
-														  : selected(selection));
+		update(set, selection.filter && selection.has_ids
+						? matching({*selection.filter, reached(selection.ids)}, next.differ_sql())
+						: selected(selection, next.differ_sql()));
 	}
 
 	void assign_payload(const model::PointSelection &selection, const std::string &value)
 	{
 		out.effect = kPayloads;
-		update(", payload = " + value, selected(selection));
+		NewValues next;
+		next.add_payload(value);
+		update(", payload = " + value, selected(selection, next.differ_sql()));
 	}
 
 	/* `set` follows the assignment of the version. */
@@ -227,47 +268,37 @@ struct UpdateWriter {
 				  unless_applied(target, condition, &out.parameters) + " RETURNING 0 AS added";
 	}
 
-	/* Ids go before the filter. */
-	std::string selected(const model::PointSelection &selection)
+	/* Ids go before the filter. `further` is as in selection_sql(). */
+	std::string selected(const model::PointSelection &selection, const std::string &further)
 	{
-		return selection.filter && !selection.has_ids ? matching(*selection.filter)
-													  : among(reached(selection.ids), &out.parameters);
+		return selection.filter && !selection.has_ids ? matching({*selection.filter}, further)
+													  : among(reached(selection.ids), further);
 	}
 
-	static std::string among(std::span<const PointId> ids, Parameters *parameters)
+	std::string among(std::span<const PointId> ids, const std::string &further)
 	{
-		return "t.id" + postgres::own_operator("=") + "ANY (" + parameters->add_point_ids(ids) + ")";
+		return has_id_in(out.parameters.add_point_ids(ids)) + (further.empty() ? "" : " AND " + further);
 	}
 
-	std::string matching(const model::Filter &filter)
+	std::string matching(const FilteredPoints &points, const std::string &further)
 	{
-		return next_part([&](Parameters *parameters) { return filter_sql(filter, target.schema, parameters); });
+		return target.in_parts ? among(next_part(points), further) : not_done(points, further, &out.parameters);
 	}
 
-	std::string either(std::span<const PointId> ids, const model::Filter &filter)
+	std::string not_done(const FilteredPoints &points, const std::string &further, Parameters *parameters) const
 	{
-		return next_part([&](Parameters *parameters) {
-			const std::string by_id = among(ids, parameters);
-			return by_id + " OR " + filter_sql(filter, target.schema, parameters);
-		});
-	}
-
-	std::string not_done(const Condition &condition, Parameters *parameters) const
-	{
-		const std::string all = condition(parameters);
+		const std::string all = selection_sql(target, points, further, parameters);
 		return target.from
 				   ? "(" + all + ") AND t.id" + postgres::own_operator(">=") + parameters->add_point_id(*target.from)
 				   : all;
 	}
 
 	/* Most filters select few points. OFFSET 0 keeps their plan from walking the primary key. */
-	std::string next_part(const Condition &condition)
+	std::vector<PointId> next_part(const FilteredPoints &points)
 	{
-		if (!target.in_parts)
-			return not_done(condition, &out.parameters);
 		Parameters parameters(target.pool.types());
 		const std::string sql = "SELECT * FROM (SELECT t.id, pg_column_size(t.payload)::bigint FROM " + target.table +
-								" AS t WHERE " + not_done(condition, &parameters) + (target.from ? "" : " OFFSET 0") +
+								" AS t WHERE " + not_done(points, "", &parameters) + (target.from ? "" : " OFFSET 0") +
 								") AS s ORDER BY id LIMIT " + std::to_string(kPartPoints + 1);
 		const postgres::Result found = target.pool.updates().execute(kNoDeadline, sql, parameters);
 		std::vector<PointId> ids;
@@ -279,7 +310,7 @@ struct UpdateWriter {
 		}
 		if (row < found.rows())
 			out.resume = postgres::read_point_id(found.bytes(row, 0));
-		return among(ids, &out.parameters);
+		return ids;
 	}
 
 	/* The ids that a chunk-wise update reaches. Notes the first that is not there. */
@@ -338,12 +369,13 @@ std::string take_sql_writes_sql(uint64_t collection, uint32_t shard)
 std::string recorded_change_sql(const std::string &change, uint64_t collection, uint32_t shard, uint64_t operation,
 								postgres::Parameters *parameters)
 {
-	return fmt::format("WITH changed AS ({}) UPDATE {}.shards SET operation = {},"
+	return fmt::format("WITH changed AS ({}) UPDATE {}.shards SET {},"
 					   " points = points + (SELECT coalesce(sum(added), 0) FROM changed)"
-					   " WHERE collection = {} AND shard = {} AND set_config('lock_timeout', '100ms', true) <> ''"
+					   " WHERE {} AND set_config('lock_timeout', '100ms', true) <> ''"
 					   " RETURNING greatest(points, 0)",
-					   change, kStorageSchema, parameters->add_integer(static_cast<int64_t>(operation)), collection,
-					   shard);
+					   change, kStorageSchema,
+					   assign_operation(parameters->add_integer(static_cast<int64_t>(operation))),
+					   in_last_lap(fmt::format("collection = {} AND shard = {}", collection, shard)));
 }
 
 } /* namespace vecext::shard */

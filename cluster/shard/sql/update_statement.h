@@ -2,7 +2,7 @@
  * update_statement.h: an update of points as one INSERT, UPDATE or DELETE.
  *
  * The caller embeds the statement in one that also records the operation. No other update of
- * the shard may run in between.
+ * the shard may run in between. A point that an unguarded update would leave as it is keeps its row and its version.
  */
 #pragma once
 
@@ -43,6 +43,10 @@ struct UpdateStatement {
 
 /* Reads the table if points must exist, or to choose a part. */
 UpdateStatement update_statement(const UpdateTarget &target, const model::UpdateOperation &operation);
+
+/* The first statement of an update's transaction. Plans are cached, and one that was made for a short table would
+ * go on reading all of a long one. */
+inline constexpr char kPreferIndexes[] = "SELECT set_config('enable_seqscan', 'off', true)";
 
 /* A change that deletes the notes of what SQL has written, and returns the points that they added. */
 std::string take_sql_writes_sql(uint64_t collection, uint32_t shard);

@@ -279,7 +279,8 @@ TEST_F(Replicas, ADroppedCollectionLeavesNoRows)
 TEST_F(Replicas, AShardOfFormat3BecomesAReplica)
 {
 	node_.sql(
-		"DROP TABLE journal, backlog; DROP FUNCTION fail; ALTER TABLE shards DROP epoch, DROP promised, DROP writes,"
+		"DROP TABLE journal, backlog; DROP FUNCTION fail, forget_shard CASCADE;"
+		" ALTER TABLE shards DROP lap, ADD PRIMARY KEY (collection, shard), DROP epoch, DROP promised, DROP writes,"
 		" DROP base_epoch, DROP base_operation, DROP copy_from; CREATE ROLE keeper; ALTER TABLE collections OWNER TO "
 		"keeper");
 	for (uint64_t run = 0; run < 2; run++) {
