@@ -5,13 +5,15 @@ sidecar. With VECEXTD_BEFORE, that program and VECEXTD are also compared as sing
 The sides of each comparison take turns, so a drift of the machine affects both.
 """
 
+import itertools
 import json
 import os
 import random
+import re
 import socket
 import statistics
 import time
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from peers import HOST, Cluster, Peer, wait_for_agreement, wait_until
@@ -36,6 +38,13 @@ def request(method: str, path: str, body: object) -> bytes:
     text = json.dumps(body)
     head = f"{method} /collections/c/{path} HTTP/1.1\r\nhost: {HOST}\r\ncontent-type: application/json\r\n"
     return f"{head}content-length: {len(text)}\r\n\r\n{text}".encode()
+
+
+def ever_new(requests: Sequence[bytes]) -> Iterator[bytes]:
+    """Repeats them with other vectors in each round, because an unchanged point is not written. Threads can share it."""
+    pattern = re.compile(rb'("vector": \[-?)([0-9])')
+    others = [pattern.sub(lambda found: b"%b%d" % (found[1], int(found[2]) % 9 + 1), each) for each in requests]
+    return itertools.cycle([*others, *requests])
 
 
 def make_requests() -> tuple[list[bytes], list[bytes]]:

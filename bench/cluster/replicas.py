@@ -14,7 +14,18 @@ from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 
 from cpu_shares import limited
-from measure import BATCH, DIMENSIONS, ROUNDS, SETTINGS, finish_index, make_requests, record, request, time_requests
+from measure import (
+    BATCH,
+    DIMENSIONS,
+    ROUNDS,
+    SETTINGS,
+    ever_new,
+    finish_index,
+    make_requests,
+    record,
+    request,
+    time_requests,
+)
 from peers import Cluster, Peer, wait_for_agreement, wait_until
 from replicated import INDEXED, SHORT_JOURNAL, Replicated, call_etcd
 
@@ -44,7 +55,7 @@ def rate(nodes: Sequence[Peer], connections: Sequence[Peer], requests: Sequence[
     with contextlib.ExitStack() as limits, ThreadPoolExecutor(len(connections)) as pool:
         for node in nodes:
             limits.enter_context(limited(node, CORES))
-        supply, start = itertools.cycle(requests), time.perf_counter()
+        supply, start = ever_new(requests), time.perf_counter()
 
         def send(node: Peer) -> int:
             in_time = itertools.takewhile(lambda _: time.perf_counter() < start + TURN_SECONDS, supply)

@@ -70,7 +70,7 @@ class Trial:
         self.first.put(f"{path}?timeout=120", config)
 
     def upsert(self, path: str, ids: range) -> None:
-        points = [{"id": i, "vector": [i] * DIMENSIONS} for i in ids]
+        points = [{"id": i, "vector": [i] * DIMENSIONS, "payload": {"at": time.time()}} for i in ids]
         self.first.put(f"{path}/points?wait=true&timeout=120", {"points": points})
 
     def update_all(self) -> None:

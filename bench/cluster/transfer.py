@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any, NamedTuple
 
-from measure import SETTINGS, record, request, time_requests
+from measure import SETTINGS, ever_new, record, request, time_requests
 from peers import Cluster, Peer, wait_for_agreement
 from replicated import INDEXED
 from snapshots import DIMENSIONS, PATIENCE, VECTORS, sql
@@ -199,7 +199,7 @@ def clients(peer: Peer, requests: list[bytes], count: int) -> Iterator[list[Answ
     is_over = threading.Event()
 
     def timed() -> Iterator[bytes]:
-        for each in itertools.takewhile(lambda _: not is_over.is_set(), itertools.cycle(requests)):
+        for each in itertools.takewhile(lambda _: not is_over.is_set(), ever_new(requests)):
             sent = time.perf_counter()
             yield each
             now = time.perf_counter()

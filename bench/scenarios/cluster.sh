@@ -60,6 +60,10 @@ scenario_attached() {
 ## replicas          three peers beside one node: searches, upserts, delays after faults, catching up (root)
 scenario_replicas() { measure_nodes replicas.py; }
 
+## updates           single upserts from 16 clients and from one, under an open snapshot, by filter, of unchanged points
+##                     ONLY=pattern chooses among rate, cpu, filter, unchanged, snapshot, "one node" and "three peers"
+scenario_updates() { ONLY=$ONLY measure_nodes updates.py; }
+
 ## snapshots         creation and recovery beside COPY, CREATE INDEX and vecext-migrate; 50,000 x 768
 scenario_snapshots() { measure_nodes snapshots.py; }
 
