@@ -22,24 +22,6 @@ using model::UpdateOperation;
 
 namespace {
 
-uint64_t timeout_of(const model::UpdateParams &params)
-{
-	return std::min<uint64_t>(params.timeout_seconds.value_or(model::kDefaultUpdateTimeout), 1'000'000);
-}
-
-std::chrono::steady_clock::time_point end_of_patience(const model::UpdateParams &params)
-{
-	return std::chrono::steady_clock::now() + std::chrono::seconds(timeout_of(params));
-}
-
-/* Of an update that has not begun. */
-model::Error waited_too_long(const model::UpdateParams &params)
-{
-	return model::Error(model::ErrorKind::kTimeout, "Timeout error: Operation 'update' timed out after " +
-														std::to_string(timeout_of(params)) +
-														"s, waiting for others or for a change of the collection");
-}
-
 /* The points that it names, or that its filter matches as `count` says. */
 template <class Count> uint64_t cost_of(const UpdateOperation &operation, const Count &count)
 {
@@ -115,17 +97,19 @@ std::vector<model::UpdateResult> Collection::update(std::vector<UpdateOperation>
 	const scheduling::Permit permit = update_permit(params);
 	const StatePtr now = settled_state();
 	for (const UpdateOperation &operation : operations)
-		check(*now, operation, end_of_patience(params));
+		check(*now, operation, params.begin_until());
 	if (now->stored.attached && operations.size() > 1)
-		check_attached_batch(*this, operations, end_of_patience(params));
-	take_writes(*now, operations, end_of_patience(params));
+		check_attached_batch(*this, operations, params.begin_until());
+	take_writes(*now, operations, params.begin_until());
 	std::vector<model::UpdateResult> results;
+	model::UpdateParams of_next = params;
 	for (UpdateOperation &operation : operations) {
 		now->shards.layout().check_keys(operation); /* what went before a wrong one stays */
 		prepare(*now, &operation);
 		const Traffic written = traffic_of(operation);
 		const auto start = std::chrono::steady_clock::now();
-		results.push_back(apply(*now, std::move(operation), params));
+		results.push_back(apply(*now, std::move(operation), of_next));
+		of_next.arrival.reset(); /* the time that a batch has worked must not leave it half done */
 		usage_.add_write(written, start);
 	}
 	return results;
@@ -138,11 +122,11 @@ scheduling::Permit Collection::update_permit(const model::UpdateParams &params)
 	if (!context_.settings.updates)
 		return nullptr;
 	context_.pool->expect_update();
-	const auto until = end_of_patience(params);
+	const auto until = params.begin_until();
 	if (const scheduling::Permit own = updates_.take(until))
 		if (const scheduling::Permit of_node = context_.settings.updates->take(until))
 			return std::make_shared<std::pair<scheduling::Permit, scheduling::Permit>>(own, of_node);
-	throw waited_too_long(params);
+	throw model::update_timed_out(params);
 }
 
 void Collection::check(const State &state, const UpdateOperation &operation, model::Deadline until)
@@ -196,7 +180,7 @@ void Collection::prepare(const State &state, UpdateOperation *operation) const
 /* Durable when it returns, so that `acknowledged` is true. */
 model::UpdateResult Collection::apply(const State &state, UpdateOperation operation, const model::UpdateParams &params)
 {
-	const auto until = end_of_patience(params);
+	const auto until = params.begin_until();
 	model::UpdateResult result;
 	result.operation_id = last_operation(update_shards(state, std::move(operation), params), params);
 	if (!params.wait)
@@ -212,11 +196,11 @@ std::vector<shard::UpdateOutcome> Collection::update_shards(const State &state, 
 {
 	try {
 		context_.pool->expect_update();
-		auto outcomes = context_.network ? update_replicas(state.schema, std::move(operation), params.ordering,
-														   end_of_patience(params))
-										 : update_tables(state, std::move(operation), params);
+		auto outcomes = context_.network
+							? update_replicas(state.schema, std::move(operation), params.ordering, params.begin_until())
+							: update_tables(state, std::move(operation), params);
 		if (std::ranges::any_of(outcomes, [](const shard::UpdateOutcome &outcome) { return !outcome.operation; }))
-			throw waited_too_long(params);
+			throw model::update_timed_out(params);
 		return outcomes;
 	} catch (const model::Error &) {
 		require_alive();
@@ -228,14 +212,14 @@ std::vector<shard::UpdateOutcome> Collection::update_shards(const State &state, 
 std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, UpdateOperation operation,
 															const model::UpdateParams &params)
 {
-	const auto until = end_of_patience(params);
+	const auto until = params.begin_until();
 	if (state.stored.attached)
 		return {update_attached(operation, until)};
 	tracing::Wait wait("change of the collection");
 	const auto columns = hold_columns(until);
 	wait.end();
 	if (!columns)
-		throw waited_too_long(params);
+		throw model::update_timed_out(params);
 	const postgres::RoomClaim room(state.stored.number, growth_of(operation));
 	const StatePtr now = this->state(); /* a recovery may have changed the ring */
 	const auto parts = now->shards.layout().split(std::move(operation));

@@ -30,7 +30,7 @@ const shard::Replicas &served_replicas(const shard::ShardHolder &shards, const s
 
 shard::LeaderCall leader_call(const shard::Target &target, model::Deadline deadline)
 {
-	return {target.asking.epoch, target.asking.take_over, deadline, target.routing};
+	return {target.asking.epoch, target.asking.take_over, deadline, target.routing, false, target.asking.mark};
 }
 
 /* The collection's context owns the replicas, so they must not own the collection. */

@@ -13,6 +13,7 @@
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "dispatch/embedding.h"
+#include "dispatch/update_order.h"
 #include "model/levels.h"
 #include "model/rows.h"
 #include "shard/attached/table.h"
@@ -39,21 +40,6 @@ template <class Request> void add_filters(const Request &request, [[maybe_unused
 			filters->push_back(&*request.filter);
 	if constexpr (requires { request.prefetch; })
 		add_filters(request.prefetch, filters);
-}
-
-/* Unset if an operation goes to all shards. */
-NameLease::Keys shard_keys_in(const std::vector<model::UpdateOperation> &operations)
-{
-	std::vector<model::ShardKey> keys;
-	for (const model::UpdateOperation &operation : operations) {
-		const auto selector = std::visit([](const auto &request) { return request.shard_key; }, operation);
-		if (!selector)
-			return std::nullopt;
-		keys.insert(keys.end(), selector->keys.begin(), selector->keys.end());
-		if (const std::optional<model::ShardKey> &fallback = selector->fallback)
-			keys.push_back(*fallback);
-	}
-	return keys;
 }
 
 /* Texts have lanes of their own, so that a slow service does not delay the collection's other requests. */
@@ -107,7 +93,8 @@ template <class Stage> bool has_websearch(const Stage &stage)
 Dispatcher::Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::shared_ptr<Cluster> cluster,
 					   std::shared_ptr<inference::Embedder> embedder)
 	: toc_(std::move(toc)), cluster_(std::move(cluster)),
-	  embedder_(embedder ? std::move(embedder) : std::make_shared<inference::Embedder>(config::InferenceSettings()))
+	  embedder_(embedder ? std::move(embedder) : std::make_shared<inference::Embedder>(config::InferenceSettings())),
+	  order_(std::make_shared<UpdateOrder>())
 {
 }
 
@@ -199,17 +186,31 @@ std::vector<model::UpdateResult> Dispatcher::update_batch(const std::string &nam
 														  std::vector<model::UpdateOperation> operations,
 														  const model::UpdateParams &params)
 {
-	enter_lane(inference::slots_in(operations).empty() ? "updates" : "text updates", name, params.timeout_seconds);
+	model::UpdateParams timed = params;
+	timed.arrival = scheduling::Worker::arrival();
+	enter_lane(inference::slots_in(operations).empty() ? "updates" : "text updates", name, timed.timeout_seconds,
+			   timed.begin_until());
 	const bool adds_data = std::ranges::any_of(operations, collection::adds_data);
-	if (adds_data && cluster_ && toc_->exists(name)) /* this refusal needs no other peer */
-		toc_->write_gate().require_open();
-	const auto found =
-		cluster_ ? cluster_->find_current(name, shard_keys_in(operations), params.timeout_seconds) : toc_->get(name);
-	if (adds_data)
-		toc_->write_gate().require_open();
-	if (embed_updates(*embedder_, *found, &operations, params)) /* the name and the lock may have changed since */
-		return update_batch(name, std::move(operations), params);
-	return found->update(std::move(operations), params);
+	WriteSet points = write_set_of(operations);
+	const auto find_target = [&] {
+		if (adds_data && cluster_ && toc_->exists(name)) /* this refusal needs no other peer */
+			toc_->write_gate().require_open();
+		auto target = cluster_ ? cluster_->find_current(name, points.keys, timed.timeout_seconds) : toc_->get(name);
+		if (adds_data)
+			toc_->write_gate().require_open();
+		return target;
+	};
+	/* The name and the lock may change while the update waits. A new collection needs a new place. */
+	for (std::shared_ptr<Collection> target = toc_->find(name);;) {
+		points.collection = target ? target->number() : 0;
+		const UpdateOrder::Place place(*order_, points);
+		if (!inference::slots_in(operations).empty())
+			embed_updates(*embedder_, *find_target(), &operations, timed);
+		place.await_turn(timed);
+		target = find_target();
+		if (target->number() == points.collection)
+			return target->update(std::move(operations), timed);
+	}
 }
 
 /* ---- reads ---- */
@@ -400,6 +401,11 @@ void Dispatcher::write_rows(const std::string &name, const model::RowWrites &wri
 	const auto found = cluster_ ? cluster_->find_current(name, std::nullopt, params.timeout_seconds) : toc_->get(name);
 	if (writes.kind != rows::Write::kDelete)
 		toc_->write_gate().require_open();
+	std::vector<model::PointId> ids;
+	for (const model::RowWrites::Row &row : writes.rows)
+		ids.push_back(postgres::read_point_id(row.id));
+	const UpdateOrder::Place place(*order_, {found->number(), std::move(ids)});
+	place.await_turn(params);
 	found->write_rows(writes, params);
 }
 

@@ -46,6 +46,7 @@ class Embedder;
 namespace vecext::dispatch {
 
 class Cluster;
+class UpdateOrder;
 
 /* Seconds that a change of metadata may wait for the cluster; 10 when unset. */
 using Timeout = std::optional<uint64_t>;
@@ -184,6 +185,7 @@ private:
 	std::shared_ptr<collection::TableOfContent> toc_;
 	std::shared_ptr<Cluster> cluster_;
 	std::shared_ptr<inference::Embedder> embedder_;
+	std::shared_ptr<UpdateOrder> order_;
 };
 
 } /* namespace vecext::dispatch */

@@ -19,27 +19,17 @@ void require_vector_names(const shard::ShardSchema &schema, const std::vector<in
 
 } /* namespace */
 
-bool embed_updates(inference::Embedder &embedder, collection::Collection &target,
+void embed_updates(inference::Embedder &embedder, collection::Collection &target,
 				   std::vector<model::UpdateOperation> *operations, const model::UpdateParams &params)
 {
 	const std::vector<inference::Slot> slots = inference::slots_in(*operations);
-	if (slots.empty())
-		return false;
 	const collection::StatePtr state = target.settled_state();
 	for (const model::UpdateOperation &operation : *operations)
 		collection::StrictMode(state->stored.config, state->schema).check_update(operation);
 	require_vector_names(state->schema, slots);
-	const std::chrono::seconds timeout(
-		std::min<uint64_t>(params.timeout_seconds.value_or(model::kDefaultUpdateTimeout), INT32_MAX));
-	embedder.embed(slots, inference::Purpose::kUpdate,
-				   {std::chrono::steady_clock::now() + timeout, scheduling::Worker::watch_client()});
-	/* A client that has given up may since have sent a newer update. */
-	if (const std::atomic<bool> *gone = scheduling::Worker::watch_client(); gone && *gone)
-		throw model::Error(model::ErrorKind::kTimeout,
-						   "the client closed its connection while its texts were embedded");
+	embedder.embed(slots, inference::Purpose::kUpdate, {params.begin_until(), scheduling::Worker::watch_client()});
 	for (const inference::Slot &slot : slots)
 		shard::as_stored(state->schema.vector(*slot.vector_name), *slot.vector);
-	return true;
 }
 
 std::vector<model::QueryOutcome> embed_queries(inference::Embedder &embedder, collection::Collection &target,

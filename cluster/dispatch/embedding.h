@@ -11,8 +11,8 @@
 
 namespace vecext::dispatch {
 
-/* False if there was nothing to embed. Throws unless all new vectors fit, so that no batch is half written. */
-bool embed_updates(inference::Embedder &embedder, collection::Collection &target,
+/* Throws unless all new vectors fit, so that no batch is half written. */
+void embed_updates(inference::Embedder &embedder, collection::Collection &target,
 				   std::vector<model::UpdateOperation> *operations, const model::UpdateParams &params);
 
 /* Returns an outcome without points for each query. With kFailQuery, a query whose input is refused gets

@@ -11,6 +11,8 @@
 #include <variant>
 #include <vector>
 
+#include "model/deadline.h"
+#include "model/error.h"
 #include "model/filter.h"
 #include "model/payload_index.h"
 #include "model/point.h"
@@ -28,7 +30,14 @@ struct UpdateParams {
 	bool wait = false;
 	WriteOrdering ordering = WriteOrdering::kWeak;
 	std::optional<uint64_t> timeout_seconds; /* kDefaultUpdateTimeout when unset */
+	std::optional<Deadline::Time> arrival{}; /* from which the timeout counts; unset: from now */
+
+	std::chrono::seconds timeout() const;
+	Deadline::Time begin_until() const;
 };
+
+/* The error of an update that has not begun. */
+Error update_timed_out(const UpdateParams &params);
 
 struct UpdateResult {
 	std::optional<uint64_t> operation_id;
@@ -116,6 +125,7 @@ using UpdateOperation = std::variant<UpsertPoints, DeletePoints, SetPayload, Ove
 									 ClearPayload, UpdateVectors, DeleteVectors>;
 
 const RowGuard *guard_of(const UpdateOperation &operation); /* null without one */
+bool selects_by_filter(const UpdateOperation &operation);   /* it may change other points than named_ids() */
 std::vector<PointId> named_ids(const UpdateOperation &operation);
 
 } /* namespace vecext::model */

@@ -215,7 +215,7 @@ Result Connection::execute(const std::string &sql, const Parameters &parameters,
 	return result;
 }
 
-Result Connection::execute_all(std::span<const Statement> statements, Deadline deadline)
+Result Connection::execute_all(std::span<const Statement> statements, Deadline deadline, std::vector<Result> *earlier)
 {
 	const StatementSpan span(statements.empty() ? std::string_view() : statements.back().sql, backend());
 	if (statements.size() > 1)
@@ -224,7 +224,7 @@ Result Connection::execute_all(std::span<const Statement> statements, Deadline d
 	make_room(0);
 	for (const Statement &statement : statements)
 		send(statement.sql, statement.parameters);
-	return span.with_rows(receive_pipeline());
+	return span.with_rows(receive_pipeline(earlier));
 }
 
 /* The server reports the name whenever it changes, so a SET that was rolled back is noticed. */
@@ -367,7 +367,7 @@ void Connection::send(const std::string &sql, const Parameters &parameters)
 
 /* The last command's result. The pipeline is read to its end before the first
  * failure is thrown. */
-Result Connection::receive_pipeline()
+Result Connection::receive_pipeline(std::vector<Result> *earlier)
 {
 	const size_t wanted = queued_;
 	if (has_own_transaction_)
@@ -388,6 +388,8 @@ Result Connection::receive_pipeline()
 				failure = std::move(result);
 			else if (command == wanted)
 				last = std::move(result);
+			else if (earlier && PQresultStatus(result.get()) == PGRES_TUPLES_OK)
+				earlier->push_back(std::move(result));
 		}
 	}
 	if (Result commit = receive_sync(); !failure.get())

@@ -92,8 +92,10 @@ public:
 
 	Result execute(const std::string &sql, const Parameters &parameters, Deadline deadline);
 
-	/* One transaction in one round trip. Returns the last statement's result. */
-	Result execute_all(std::span<const Statement> statements, Deadline deadline);
+	/* One transaction in one round trip. Returns the last statement's result. `earlier`, if given, then ends in
+	 * the results of the other statements that return rows. */
+	Result execute_all(std::span<const Statement> statements, Deadline deadline,
+					   std::vector<Result> *earlier = nullptr);
 
 	/* Statements that cannot be prepared or run in a transaction; several may be
 	 * separated by semicolons. Results are in text. A BEGIN must come first in its text. Behind a
@@ -175,7 +177,7 @@ private:
 	const std::string &prepared_name(const std::string &sql);
 	void drop_statement(std::list<Prepared>::iterator statement);
 	void send(const std::string &sql, const Parameters &parameters);
-	Result receive_pipeline();
+	Result receive_pipeline(std::vector<Result> *earlier = nullptr);
 	Result receive_sync();
 	Result exchange(const std::string &sql);
 	Result receive_command();

@@ -1,5 +1,5 @@
 /*
- * wanted_while.h: for reads whose answer can become useless while they wait, as when PostgreSQL freezes.
+ * wanted_while.h: for calls whose answer can become useless while they wait, as when PostgreSQL freezes.
  */
 #pragma once
 
@@ -16,7 +16,8 @@ public:
 };
 
 /* While one lives, this thread's calls of Pool::run() throw Unwanted once the condition is false. A running
- * statement is cancelled, and its connection is closed without waiting for the server. So it must not write.
+ * statement is cancelled, and its connection is closed without waiting for the server. So a write may still commit
+ * later, and its caller must shut that out.
  *
  * Only calls that have waited for some milliseconds test the condition. They hold no lock of the pool then. */
 class WantedWhile {

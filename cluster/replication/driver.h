@@ -2,12 +2,12 @@
  * driver.h: one local replica at work. It connects a replica::Machine to the storage, the other
  * peers, consensus and the threads of clients.
  *
- * All calls may come from any thread. Locks: `turn_`, then the storage's own or `mutex_`. Neither
+ * All calls may come from any thread. Locks: `turn_`, then the storage's own or `mutex_`, then that of `queue_`. None
  * is held while a thread waits for another peer.
  */
 #pragma once
 
-#include "base/scheduling/waiting_line.h"
+#include "shard/commit_queue.h"
 #include "shard/replica/acceptor.h"
 #include "shard/replica/machine.h"
 #include "replication/courier.h"
@@ -81,11 +81,16 @@ private:
 	bool waits_for_indexes(const replica::Request &request);
 	replica::Standing standing_after(const replica::Request &request, const replica::Status &status);
 
-	using Statement = std::function<shard::Executed()>;
+	using Statement = std::function<std::vector<shard::Executed>()>;
 	using Turn = std::unique_lock<std::timed_mutex>;
+	using Member = shard::CommitQueue::Member;
+	bool write_next(Client &client, Member &own);
 	Turn take_turn(Client &client);
-	std::optional<shard::Executed> execute_next(Client &client, const shard::UpdateRequest &request);
-	shard::Executed execute(Client &client, const Statement &statement);
+	bool accepts(const shard::SenderMark &mark);
+	shard::Leadership leadership(replica::Epoch epoch);
+	void write_alone(Client &client, Turn turn, Member &own);
+	void write_group(Client &client, Turn turn, shard::CommitQueue::Group group);
+	std::vector<shard::Executed> execute(Client &client, const Statement &statement);
 
 	const Services services_;
 	const shard::ShardAddress address_;
@@ -94,14 +99,15 @@ private:
 	const model::Stamp table_;
 	const std::shared_ptr<shard::ReplicaStorage> storage_;
 
-	std::timed_mutex turn_; /* for a call of the storage and its report to the machine */
+	shard::CommitQueue queue_; /* of the updates that wait for turn_ */
+	std::timed_mutex turn_;    /* for a call of the storage and its report to the machine */
 	replica::Acceptor acceptor_;
 	ReadAhead read_ahead_{*storage_};
 	bool has_begun_indexing_ = false; /* under turn_ */
 
 	std::mutex mutex_;
 	std::condition_variable changed_;
-	scheduling::WaitingLine line_; /* keeps the order of the updates that wait for turn_ */
+	std::map<uint64_t, uint64_t> marks_; /* the highest SenderMark of each sender */
 	replica::Machine machine_;
 	replica::Proposal last_proposal_;
 	replica::Time timer_ = replica::Time::max();

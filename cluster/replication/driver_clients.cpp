@@ -33,12 +33,7 @@ public:
 		tell([this] { machine_.client_came(); });
 	}
 
-	~Client()
-	{
-		if (!lock_)
-			lock_.lock();
-		machine_.client_left();
-	}
+	~Client() { machine_.client_left(); }
 
 	Client(const Client &) = delete;
 	Client &operator=(const Client &) = delete;
@@ -53,7 +48,12 @@ public:
 	template <class Work> void unlocked(const Work &work)
 	{
 		lock_.unlock();
-		work();
+		try {
+			work();
+		} catch (...) {
+			lock_.lock();
+			throw;
+		}
 		lock_.lock();
 	}
 
@@ -90,8 +90,6 @@ public:
 	 * request is repeated there. */
 	void hand_over()
 	{
-		if (!lock_)
-			lock_.lock();
 		if (!machine_.has_successor())
 			return;
 		tell([this] { machine_.resign(); });
@@ -115,8 +113,6 @@ public:
 		return true;
 	}
 
-	void wait_in_line(scheduling::WaitingLine::Place &place, replica::Time until) { place.wait(lock_, until); }
-
 	template <class Condition> void await(const Condition &condition)
 	{
 		if (!wait(condition))
@@ -130,6 +126,16 @@ public:
 		tell([&] { ticket = machine_.ticket_for_read(epoch); });
 		const tracing::Wait waiting("replicas");
 		await([&] { return machine_.is_acknowledged(ticket); });
+	}
+
+	/* Until the replicas have all that is committed here. As on one node, an update that has begun in time may end late. */
+	void await_followers(replica::Time start)
+	{
+		const replica::Time now = Clock::now();
+		deadline.time = std::max(deadline.time, now + 2 * (now - start) + kLeastTimeForFollowers);
+		const replica::Ticket ticket = machine_.ticket_for_update(epoch);
+		const tracing::Wait waiting("replicas");
+		await([&] { return machine_.is_acknowledged(ticket) && !machine_.has_too_few_members(); });
 	}
 
 	void require_room()
@@ -170,40 +176,52 @@ shard::UpdateOutcome Driver::update(const shard::LeaderCall &call, const shard::
 {
 	Client client(*this, call.deadline);
 	client.await_leadership(call);
-	for (;;) {
-		const replica::Time start = Clock::now();
-		const shard::Executed executed = execute_next(client, request).value_or(shard::Executed{});
-		if (!executed.outcome.operation && client.has_written)
-			throw client.error(ErrorKind::kTimeout, "only a part of its points was changed in time");
-		if (!executed.outcome.operation)
-			return {};
-		client.has_written = true;
-		/* As on one node, an update that has begun in time may end late. */
-		const replica::Time now = Clock::now();
-		client.deadline.time = std::max(client.deadline.time, now + 2 * (now - start) + kLeastTimeForFollowers);
-		const replica::Ticket ticket = machine_.ticket_for_update(client.epoch);
-		const tracing::Wait wait("replicas");
-		client.await([&] { return machine_.is_acknowledged(ticket) && !machine_.has_too_few_members(); });
-		if (executed.is_last)
-			return executed.outcome;
-	}
+	Member own(queue_, request, call);
+	while (write_next(client, own) && !own.outcome.operation)
+		;
+	if (!own.outcome.operation && client.has_written)
+		throw client.error(ErrorKind::kTimeout, "it did not reach all of its points in time");
+	return own.outcome;
+}
+
+/* Takes one turn, for the request's next operation or for a group. False if the request has got no turn. */
+bool Driver::write_next(Client &client, Member &own)
+{
+	bool is_first = false;
+	client.unlocked([&] { is_first = own.await_turn(client.deadline); });
+	client.has_written = client.has_written || own.has_failed_in_group;
+	if (!is_first)
+		return false;
+	if (storage_->adds_data(own.request.operation) &&
+		client.wait([this] { return machine_.role() == replica::Role::kLeading; }))
+		client.require_room();
+	Turn turn = take_turn(client);
+	if (!turn)
+		return false;
+	if (!accepts(own.call.mark))
+		throw shard::NotLeader(title_ + " has seen a later update of the same sender", client.has_written);
+	const shard::CommitQueue::Group group = own.gather([&](const Member &next) {
+		return !client.is_misrouted() && next.call.routing == own.call.routing && next.call.epoch == client.epoch &&
+			   !machine_.obstacle_to_growth() && accepts(next.call.mark);
+	});
+	if (group.size() > 1)
+		write_group(client, std::move(turn), group);
+	else
+		write_alone(client, std::move(turn), own);
+	return true;
 }
 
 /* Returns with the turn while this replica takes updates, or without it at the deadline. */
 Driver::Turn Driver::take_turn(Client &client)
 {
 	const tracing::Wait wait("earlier updates");
-	scheduling::WaitingLine::Place place(&line_, Clock::now());
 	while (client.wait([this] { return machine_.takes_updates() || machine_.has_too_few_members(); })) {
 		if (machine_.has_too_few_members())
 			throw client.error(ErrorKind::kInternal, "it has fewer active replicas than write_consistency_factor");
 		Turn turn;
-		/* The update ahead may hang in a frozen PostgreSQL, while another replica takes over. */
+		/* The turn's holder may hang in a frozen PostgreSQL, while another replica takes over. */
 		const model::Deadline look_again = client.deadline.not_after(Clock::now() + kLookAtLeadership);
-		if (place.is_first())
-			client.unlocked([&] { turn = Turn(turn_, look_again.time); });
-		else
-			client.wait_in_line(place, look_again.time);
+		client.unlocked([&] { turn = Turn(turn_, look_again.time); });
 		if (client.deadline.is_over())
 			break;
 		if (turn && machine_.leads(client.epoch) && machine_.takes_updates())
@@ -212,41 +230,81 @@ Driver::Turn Driver::take_turn(Client &client)
 	return {};
 }
 
-/* Unset if its turn did not come in time. A misrouted request may repeat one that was applied
- * before the change. It must not be applied again by its new route. */
-std::optional<shard::Executed> Driver::execute_next(Client &client, const shard::UpdateRequest &request)
+/* With the turn held, so that no update with a higher mark is written between this and the caller's own write. */
+bool Driver::accepts(const shard::SenderMark &mark)
 {
-	if (storage_->adds_data(request.operation) &&
-		client.wait([this] { return machine_.role() == replica::Role::kLeading; }))
-		client.require_room();
-	Turn turn = take_turn(client);
-	if (!turn)
-		return std::nullopt;
+	uint64_t &highest = marks_[mark.sender];
+	highest = std::max(highest, mark.abandoned);
+	return highest == mark.abandoned;
+}
+
+shard::Leadership Driver::leadership(replica::Epoch epoch)
+{
+	const auto lasts = [this, epoch] {
+		const std::lock_guard lock(mutex_);
+		return machine_.leads(epoch);
+	};
+	return {epoch, machine_.journal_needed_after(), machine_.placement().replicas.size() > 1, lasts};
+}
+
+/* A misrouted request may repeat one that was applied before the change. It must not be applied again by its new route. */
+void Driver::write_alone(Client &client, Turn turn, Member &own)
+{
+	const replica::Time start = Clock::now();
 	const bool is_misrouted = client.is_misrouted();
-	const shard::Leadership leadership{client.epoch, machine_.journal_needed_after(),
-									   machine_.placement().replicas.size() > 1};
+	const shard::Leadership as_leader = leadership(client.epoch);
+	const auto statement = [&] {
+		return std::vector{is_misrouted ? shard::Executed{storage_->recall(own.request.id)}
+										: storage_->execute(own.request, as_leader, client.deadline)};
+	};
 	shard::Executed executed;
 	try {
-		executed = execute(client, [&] {
-			return is_misrouted ? shard::Executed{storage_->recall(request.id)}
-								: storage_->execute(request, leadership, client.deadline);
-		});
+		executed = execute(client, statement).front();
 	} catch (const model::Error &error) {
 		turn.unlock();
 		client.has_written = true; /* perhaps */
-		if (is_fault_of_storage(error))
+		if (is_fault_of_storage(error) && machine_.leads(client.epoch))
 			client.hand_over();
 		throw;
 	}
+	turn.unlock();
+	own.pass_turn();
 	if (is_misrouted && !executed.outcome.operation)
 		throw client.rerouted();
-	return executed;
+	if (!executed.outcome.operation)
+		return;
+	client.has_written = true;
+	client.await_followers(start);
+	if (executed.is_last)
+		own.outcome = executed.outcome;
+}
+
+/* After any failure, the members run alone. Each then meets its own error, or finds its outcome in the journal. */
+void Driver::write_group(Client &client, Turn turn, shard::CommitQueue::Group group)
+{
+	const replica::Time start = Clock::now(), until = shard::CommitQueue::first_deadline(group);
+	const shard::Leadership as_leader = leadership(client.epoch);
+	std::vector<shard::UpdateRequest> requests;
+	for (const Member *member : group)
+		requests.push_back(member->request);
+	const model::Deadline own_deadline = std::exchange(client.deadline, until);
+	try {
+		const auto executed = execute(client, [&] { return storage_->execute_group(requests, as_leader, until); });
+		turn.unlock();
+		group.front()->pass_turn();
+		client.await_followers(start);
+		for (size_t i = 0; i < group.size(); i++)
+			group[i]->outcome = executed[i].outcome;
+	} catch (const model::Error &error) {
+		spdlog::debug("{}: {} updates run alone, because their group failed: {}", title_, group.size(), error.what());
+	}
+	client.deadline = own_deadline;
 }
 
 /* With the turn held. */
-shard::Executed Driver::execute(Client &client, const Statement &statement)
+std::vector<shard::Executed> Driver::execute(Client &client, const Statement &statement)
 {
-	shard::Executed executed;
+	std::vector<shard::Executed> executed;
 	updates_begun_++;
 	client.unlocked([&] {
 		try {
@@ -254,7 +312,8 @@ shard::Executed Driver::execute(Client &client, const Statement &statement)
 			const replica::Status status = storage_->status();
 			tell([&] {
 				updates_ended_ = updates_begun_;
-				machine_.stored(status, std::exchange(executed.change, std::nullopt));
+				for (shard::Executed &operation : executed)
+					machine_.stored(status, std::exchange(operation.change, std::nullopt));
 			});
 		} catch (...) {
 			tell([this] {
@@ -271,7 +330,13 @@ void Driver::replace_rows(const shard::LeaderCall &call, const std::function<voi
 {
 	Client client(*this, call.deadline);
 	client.await_leadership(call);
-	const Turn turn = take_turn(client);
+	const shard::Columns no_columns;
+	const model::UpdateOperation no_points;
+	const shard::UpdateRequest request{{}, no_columns, no_points};
+	Member own(queue_, request, call);
+	bool is_first = false;
+	client.unlocked([&] { is_first = own.await_turn(client.deadline); });
+	const Turn turn = is_first ? take_turn(client) : Turn();
 	if (!turn)
 		throw shard::NotLeader(title_ + " did not get to it in time", false);
 	if (client.is_misrouted())
@@ -279,7 +344,7 @@ void Driver::replace_rows(const shard::LeaderCall &call, const std::function<voi
 	execute(client, [&] {
 		storage_->forget_status();
 		replace(client.epoch);
-		return shard::Executed();
+		return std::vector<shard::Executed>(1);
 	});
 }
 

@@ -34,12 +34,20 @@ struct UpdateRequest {
 	const model::UpdateOperation &operation;
 };
 
+/* A sender counts the updates of a shard that it has left with an attempt unanswered. A leader that has seen a count
+ * refuses lower ones. So such an attempt cannot take effect after the sender's next update. */
+struct SenderMark {
+	uint64_t sender = 0; /* random for each process; 0 from this one, and from versions before 0.5.0 */
+	uint64_t abandoned = 0;
+};
+
 struct LeaderCall {
 	uint64_t epoch = 0;     /* that the caller knows; a replica that is behind waits a moment for it */
 	bool take_over = false; /* the caller cannot reach that epoch's leader */
 	model::Deadline deadline;
 	model::Stamp routing = 0; /* of the placement that the request was routed by */
 	bool is_pinned = false;   /* a later epoch will not do */
+	SenderMark mark{};
 };
 
 /* The replica does not lead, or no longer. Read the placement again, and repeat the request. */

@@ -2,8 +2,8 @@
  * local_shard.h: a shard in this node's PostgreSQL: one table and its counters.
  * The folder sql writes its statements.
  *
- * Reads run side by side. Updates run one after the other, each one statement and
- * so one transaction that also records the operation's number and the number of
+ * Reads run side by side. Updates run one after the other, each as one statement
+ * that also records the operation's number and the number of
  * points in qdrant_storage.shards: what is acknowledged is durable and numbered. An
  * update whose connection is lost is repeated under the same number.
  * In a cluster, journaled_shard.h writes the table instead. attached/update.h writes an attached table.
@@ -23,6 +23,7 @@
 #include "model/placement.h"
 #include "model/update.h"
 #include "postgres/pool.h"
+#include "shard/commit_queue.h"
 #include "shard/read_request.h"
 #include "shard/shard_schema.h"
 #include "shard/update_outcome.h"
@@ -57,8 +58,8 @@ public:
 	/* The result holds the request's Answer type. */
 	ReadAnswer read(const ShardSchema &schema, const ReadRequest &request, model::Deadline deadline);
 
-	/* On a single node. The operation gets one number and one commit, unless earlier ones or a lock on
-	 * one of its rows last beyond `begin_until`. Vectors are as_stored(). */
+	/* On a single node. The operation gets a number and is committed, unless earlier ones or a lock last beyond
+	 * `begin_until`. If its outcome stays unknown, it cannot take effect after the next one. Vectors are as_stored(). */
 	UpdateOutcome update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until);
 
 	/* Adds what SQL has written to the counters, as one operation. Does nothing if the shard stays busy. */
@@ -94,12 +95,18 @@ private:
 											 model::Deadline deadline);
 	void note_partial_indexes(std::map<std::string, std::string> definitions);
 	void note_scan(const VectorColumn &vector, const VectorSearch &search);
-	void record(const std::string &change, postgres::Parameters *parameters); /* with writing_ held */
+
+	/* With writing_ held. */
+	void commit(const ShardSchema &schema, CommitQueue::Group group);
+	void record(std::span<postgres::Statement> changes);
+	void record_sql_writes();
 
 	std::shared_ptr<postgres::Pool> pool_;
 	ShardState state_;
 	std::string table_;
+	CommitQueue queue_;
 	std::timed_mutex writing_;
+	bool is_in_doubt_ = false; /* the last transaction may still commit; under writing_ */
 	std::atomic<uint64_t> operation_;
 	std::atomic<uint64_t> points_;
 

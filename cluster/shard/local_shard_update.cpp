@@ -7,64 +7,112 @@
  * follow one another, the statement sees all that came before it.
  */
 
-#include <thread>
-
 #include "model/error.h"
-#include "postgres/sql_error.h"
+#include "postgres/retry_on_lock.h"
+#include "postgres/stall_watch.h"
 #include "postgres/transaction.h"
+#include "postgres/wanted_while.h"
 #include "shard/local_shard.h"
 #include "shard/sql/read_target.h"
 #include "shard/sql/update_statement.h"
-#include "tracing/span.h"
 
 namespace vecext::shard {
 
-/* An application's transaction may hold a row for long. Other updates go on between the attempts. */
+/* An application's transaction may hold a row for long. Updates of other points go on between the attempts. */
 UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until)
 {
-	constexpr std::chrono::milliseconds kFirstPause{25}, kLongestPause{1000};
-	for (auto pause = kFirstPause;; pause = std::min(2 * pause, kLongestPause)) {
-		try {
-			tracing::Wait wait("earlier updates");
+	const Columns columns = schema.columns();
+	const UpdateRequest request{{}, columns, operation};
+	const LeaderCall call{.deadline = begin_until};
+	UpdateOutcome outcome;
+	const auto attempt = [&] {
+		CommitQueue::Member own(queue_, request, call);
+		while (!own.outcome.operation && own.await_turn(begin_until)) {
 			const std::unique_lock lock(writing_, begin_until);
-			wait.end();
 			if (!lock)
-				return {};
-			const std::string table = table_ + size_comment(points_);
-			UpdateStatement change = update_statement({*pool_, table, schema, operation_ + 1}, operation);
-			record(change.sql, &change.parameters);
-			return {operation_.load(), change.missing};
-		} catch (const postgres::SqlError &error) {
-			if (error.sqlstate() != postgres::kLockNotAvailable && error.sqlstate() != postgres::kDeadlockDetected)
-				throw;
+				break;
+			const auto group =
+				own.gather([&](const CommitQueue::Member &next) { return next.request.known == columns; });
+			try {
+				commit(schema, group);
+			} catch (const model::Error &error) {
+				if (group.size() == 1 && error.sqlstate() != kOutdatedOperation)
+					throw;
+			}
 		}
-		const Time now = std::chrono::steady_clock::now();
-		if (now >= begin_until)
-			return {};
-		std::this_thread::sleep_until(std::min<Time>(now + pause, begin_until));
+		outcome = own.outcome;
+	};
+	return postgres::retry_on_lock(begin_until, attempt) ? outcome : UpdateOutcome();
+}
+
+void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group)
+{
+	postgres::StallWatch watch(*pool_, table_, CommitQueue::first_deadline(group));
+	const postgres::WantedWhile wanted([&] { return !watch.is_stalled(); });
+	const std::string table = table_ + size_comment(points_);
+	std::vector<postgres::Statement> changes;
+	std::vector<UpdateOutcome> outcomes;
+	try {
+		if (is_in_doubt_)
+			record_sql_writes();
+		for (const CommitQueue::Member *member : group) {
+			const uint64_t number = operation_ + 1 + changes.size();
+			UpdateStatement change = update_statement({*pool_, table, schema, number}, member->request.operation);
+			changes.push_back({std::move(change.parameters), std::move(change.sql)});
+			outcomes.push_back({number, change.missing});
+		}
+		record(changes);
+	} catch (const postgres::Unwanted &) {
+		throw postgres::StallWatch::timeout();
 	}
+	for (size_t i = 0; i < group.size(); i++)
+		group[i]->outcome = outcomes[i];
 }
 
 void LocalShard::fold_sql_writes(Time begin_until)
 {
-	const std::unique_lock lock(writing_, begin_until);
-	if (!lock)
-		return;
-	postgres::Parameters parameters(pool_->types());
-	record(take_sql_writes_sql(state_.collection, state_.shard), &parameters);
+	if (const std::unique_lock lock(writing_, begin_until); lock)
+		record_sql_writes();
 }
 
-void LocalShard::record(const std::string &change, postgres::Parameters *parameters)
+void LocalShard::record_sql_writes()
 {
-	const uint64_t number = operation_ + 1;
-	const std::string sql = recorded_change_sql(change, state_.collection, state_.shard, number, parameters);
-	const postgres::Statement statements[] = {{.sql = kPreferIndexes}, {std::move(*parameters), sql}};
-	const postgres::Result result = pool_->updates().run(model::kNoDeadline, [&](postgres::Connection &connection) {
+	postgres::Statement change{postgres::Parameters(pool_->types()),
+							   take_sql_writes_sql(state_.collection, state_.shard)};
+	record({&change, 1});
+}
+
+/* A transaction with an unknown outcome keeps its numbers. PostgreSQL refuses it once a higher one is recorded. */
+void LocalShard::record(std::span<postgres::Statement> changes)
+{
+	uint64_t number = operation_;
+	std::vector<postgres::Statement> statements = {{.sql = kPreferIndexes}};
+	for (postgres::Statement &change : changes) {
+		change.sql = recorded_change_sql(change.sql, state_.collection, state_.shard, ++number, &change.parameters);
+		statements.push_back(std::move(change));
+	}
+	const auto run = [&](postgres::Connection &connection) {
 		return connection.execute_all(statements, model::kNoDeadline);
-	});
-	if (result.rows() != 1)
-		throw model::internal("the shard is not in the catalog");
-	set_counters(number, static_cast<uint64_t>(result.integer(0, 0)));
+	};
+	try {
+		const postgres::Result result = pool_->updates().run(model::kNoDeadline, run);
+		if (result.rows() != 1)
+			throw model::internal("the shard is not in the catalog");
+		set_counters(number, static_cast<uint64_t>(result.integer(0, 0)));
+		is_in_doubt_ = false;
+	} catch (const postgres::SqlError &error) {
+		if (error.sqlstate() == kOutdatedOperation) { /* as when the pool has repeated a group that was committed */
+			const std::string sql = last_operation_sql(state_.collection, state_.shard);
+			const postgres::Result stored =
+				pool_->updates().execute(model::kNoDeadline, sql, postgres::Parameters(pool_->types()));
+			operation_ = static_cast<uint64_t>(stored.integer(0, 0));
+		}
+		throw;
+	} catch (const model::Error &) {
+		operation_ = number;
+		is_in_doubt_ = true;
+		throw;
+	}
 }
 
 void LocalShard::change_table(const std::string &sql)

@@ -12,8 +12,9 @@ namespace vecext::shard {
 
 struct Leadership {
 	replica::Epoch epoch = 0;
-	uint64_t acknowledged = 0;  /* the journal keeps at least the operations after it */
-	bool has_followers = false; /* if not, changes get no body and requests are not split */
+	uint64_t acknowledged = 0;     /* the journal keeps at least the operations after it */
+	bool has_followers = false;    /* if not, changes get no body and requests are not split */
+	std::function<bool()> lasts{}; /* if set, asked during long waits; false ends the call with NotLeader */
 };
 
 struct Executed {
@@ -29,6 +30,11 @@ public:
 	 * again, whichever leader did it. */
 	virtual Executed execute(const UpdateRequest &request, const Leadership &leadership,
 							 model::Deadline begin_until) = 0;
+
+	/* Commits a group of commit_queue.h in one transaction, as one operation for each request. Throws if the journal
+	 * has any of the requests, or if the group did not begin in time. */
+	virtual std::vector<Executed> execute_group(std::span<const UpdateRequest> requests, const Leadership &leadership,
+												model::Deadline::Time begin_until) = 0;
 
 	/* The outcome of a request whose operations are all in the journal. Otherwise it has no number. */
 	virtual UpdateOutcome recall(const RequestId &request) = 0;

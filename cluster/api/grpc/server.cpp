@@ -277,7 +277,7 @@ private:
 
 	Outgoing handle(const Incoming &call) const
 	{
-		scheduling::Worker::Request running([&call] { return &call.gone; });
+		scheduling::Worker::Request running([&call] { return &call.gone; }, call.since);
 		std::unique_ptr<scheduling::ByteBudget::Claim> decoding;
 		try {
 			decoding = offer_.memory->await_decoding(most_unpacked_bytes(call, offer_.max_message_bytes),

@@ -366,7 +366,7 @@ Response Session::answer(Request &request)
 	if (options_.cors && is_preflight(request))
 		return preflight(request);
 	try {
-		scheduling::Worker::Request running([this] { return watch_client(); });
+		scheduling::Worker::Request running([this] { return watch_client(); }, request.waits_since, descriptor());
 		std::unique_ptr<scheduling::ByteBudget::Claim> decoding;
 		if (std::optional<Response> refused = decode_body(request, options_, &decoding))
 			return *std::move(refused);

@@ -3,6 +3,10 @@
  */
 #include "base/scheduling/lanes.h"
 
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
 #include <algorithm>
 #include <system_error>
 #include <utility>
@@ -58,10 +62,13 @@ Worker *&Worker::current()
 	return worker;
 }
 
-Worker::Request::Request(ClientWatch watch)
+Worker::Request::Request(ClientWatch watch, Lanes::Clock::time_point arrival, int socket)
 {
-	if (Worker *self = current())
+	if (Worker *self = current()) {
 		self->watch_ = std::move(watch);
+		self->arrival_ = arrival;
+		self->socket_ = socket;
+	}
 }
 
 void Worker::enter_lane(std::string name, Lanes::Clock::time_point until)
@@ -121,6 +128,24 @@ void Worker::leave_lane(bool has_succeeded)
 const std::atomic<bool> *Worker::watch_client()
 {
 	return current() ? current()->watch_() : nullptr;
+}
+
+Lanes::Clock::time_point Worker::arrival()
+{
+	const Worker *self = current();
+	return self && self->arrival_ != Lanes::Clock::time_point() ? self->arrival_ : Lanes::Clock::now();
+}
+
+/* The kernel knows when the connection was made or got its last answer, to one tick of its clock. */
+Lanes::Clock::time_point Worker::sent_after()
+{
+	constexpr std::chrono::milliseconds kLongestTick{10};
+	tcp_info state{};
+	socklen_t size = sizeof(state);
+	if (!current() || getsockopt(current()->socket_, IPPROTO_TCP, TCP_INFO, &state, &size) != 0)
+		return Lanes::Clock::time_point::min();
+	return std::min(arrival(),
+					Lanes::Clock::now() - std::chrono::milliseconds(state.tcpi_last_data_sent) + kLongestTick);
 }
 
 Permits *Worker::spare_connection()

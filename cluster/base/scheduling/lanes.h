@@ -68,7 +68,8 @@ public:
 	/* The server keeps one around each handler. The request leaves its lane at the end. */
 	class Request {
 	public:
-		explicit Request(ClientWatch watch);
+		/* `socket` is the client's TCP connection, if that carries one request at a time. */
+		explicit Request(ClientWatch watch, Lanes::Clock::time_point arrival = {}, int socket = -1);
 		Request(const Request &) = delete;
 		Request &operator=(const Request &) = delete;
 		~Request() { leave_lane(has_succeeded); }
@@ -86,6 +87,12 @@ public:
 	/* Some clients close their half of the connection and still read. So ask only around long waits. */
 	static const std::atomic<bool> *watch_client();
 
+	/* When the server had read the request. Now, if the server did not say. */
+	static Lanes::Clock::time_point arrival();
+
+	/* A time before the client can have given the request up. It holds even if this process was frozen meanwhile. */
+	static Lanes::Clock::time_point sent_after();
+
 	/* The lane's right to one connection beyond a pool that stands still. */
 	static Permits *spare_connection();
 
@@ -98,7 +105,8 @@ private:
 	const std::function<void()> start_successor_;
 	ClientWatch watch_;
 	Lanes::ByName::value_type *lane_ = nullptr;
-	Lanes::Clock::time_point since_;
+	Lanes::Clock::time_point arrival_, since_;
+	int socket_ = -1;
 	bool has_turn_ = false;
 	std::atomic<bool> is_replaced_ = false;
 };

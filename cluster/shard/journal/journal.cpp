@@ -18,10 +18,14 @@ constexpr int kWantedIds = 20'000;
 constexpr int kPrunedAtOnce = 20'000; /* more than a segment of retention.h has */
 
 /* OFFSET 0 leaves the planner only the index of requests. */
-std::string request_entries_sql(const ReplicaTables &tables, const RequestId &request, Parameters *parameters)
+std::string request_entries_sql(const ReplicaTables &tables, const std::vector<RequestId> &requests,
+								Parameters *parameters)
 {
-	return fmt::format("(SELECT * FROM qdrant_storage.journal WHERE request = {} OFFSET 0) AS j WHERE {}",
-					   parameters->add({request.begin(), request.end()}, "uuid"), add_own(parameters, tables));
+	std::string list;
+	for (const RequestId &request : requests)
+		push_value(&list, std::string(request.begin(), request.end()));
+	return fmt::format("(SELECT * FROM qdrant_storage.journal WHERE request = ANY ({}) OFFSET 0) AS j WHERE {}",
+					   add_list(parameters, list, "uuid"), add_own(parameters, tables));
 }
 
 std::optional<model::PointId> optional_id_at(const Result &result, int column)
@@ -122,8 +126,8 @@ void Journal::promise(replica::Epoch epoch)
 RequestProgress Journal::progress_of(const RequestId &request)
 {
 	Statement select;
-	select.sql = "SELECT operation, missing, resume FROM " + request_entries_sql(tables_, request, &select.parameters) +
-				 " ORDER BY operation DESC LIMIT 1";
+	select.sql = "SELECT operation, missing, resume FROM " +
+				 request_entries_sql(tables_, {request}, &select.parameters) + " ORDER BY operation DESC LIMIT 1";
 	const Result last = run({transaction_settings(kLockPatience), select});
 	if (last.rows() == 0)
 		return {};
@@ -135,11 +139,14 @@ Journal::Transaction Journal::begin(uint64_t acknowledged) const
 	return begin_with(kLockPatience, {.sql = "false"}, acknowledged);
 }
 
-Journal::Transaction Journal::begin_request(uint64_t acknowledged, const RequestId &request,
+Journal::Transaction Journal::begin_request(uint64_t acknowledged, std::span<const UpdateRequest> requests,
 											const RequestProgress &known) const
 {
+	std::vector<RequestId> ids;
+	for (const UpdateRequest &request : requests)
+		ids.push_back(request.id);
 	Statement repeated;
-	const std::string entries = request_entries_sql(tables_, request, &repeated.parameters);
+	const std::string entries = request_entries_sql(tables_, ids, &repeated.parameters);
 	repeated.sql = fmt::format("EXISTS (SELECT FROM {} AND operation > {})", entries,
 							   add_unsigned(&repeated.parameters, known.outcome.operation.value_or(0)));
 	return begin_with(std::chrono::seconds(0), std::move(repeated), acknowledged);
@@ -183,10 +190,10 @@ Statement Journal::prune(Position base) const
 	return statement;
 }
 
-Result Journal::commit(const Transaction &transaction)
+Result Journal::commit(const Transaction &transaction, std::vector<Result> *earlier)
 {
 	in_doubt_ = true;
-	return run(transaction.statements);
+	return run(transaction.statements, earlier);
 }
 
 void Journal::advance(const Transaction &committed, std::span<const journal::Entry *const> entries, uint64_t points)
@@ -212,10 +219,10 @@ Result Journal::update_shard_row(Statement update)
 	return row;
 }
 
-Result Journal::run(const Statements &statements)
+Result Journal::run(const Statements &statements, std::vector<Result> *earlier)
 {
 	return pool_->updates().run(model::kNoDeadline, [&](postgres::Connection &connection) {
-		return connection.execute_all(statements, model::kNoDeadline);
+		return connection.execute_all(statements, model::kNoDeadline, earlier);
 	});
 }
 

@@ -44,12 +44,13 @@ public:
 	uint64_t id_weight() const { return retention_.id_weight(); }
 
 	/* Both are for the last status(), and may prune up to `acknowledged`. The leader's waits for
-	 * locks without a limit. It is also stale if the request has got further than `known`. */
+	 * locks without a limit. It is also stale if a request has got further than `known`. */
 	Transaction begin(uint64_t acknowledged) const;
-	Transaction begin_request(uint64_t acknowledged, const RequestId &request, const RequestProgress &known) const;
+	Transaction begin_request(uint64_t acknowledged, std::span<const UpdateRequest> requests,
+							  const RequestProgress &known) const;
 
-	/* Returns the last statement's result. status() then reads the catalog, unless advance() is called. */
-	postgres::Result commit(const Transaction &transaction);
+	/* Returns results as execute_all() does. status() then reads the catalog, unless advance() is called. */
+	postgres::Result commit(const Transaction &transaction, std::vector<postgres::Result> *earlier = nullptr);
 	void advance(const Transaction &committed, std::span<const journal::Entry *const> entries, uint64_t points);
 
 private:
@@ -60,7 +61,7 @@ private:
 	void load_history(replica::Position base, replica::Position last);
 	void load_backlog(std::string_view copy_from);
 	postgres::Result update_shard_row(postgres::Statement update);
-	postgres::Result run(const Statements &statements);
+	postgres::Result run(const Statements &statements, std::vector<postgres::Result> *earlier = nullptr);
 
 	const std::shared_ptr<postgres::Pool> pool_;
 	const std::shared_ptr<LocalShard> shard_;

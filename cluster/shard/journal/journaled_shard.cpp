@@ -4,15 +4,17 @@
 #include "shard/journal/journaled_shard.h"
 
 #include <algorithm>
-#include <array>
 #include <atomic>
 
 #include "postgres/disk_room.h"
 #include "postgres/sql_error.h"
+#include "postgres/stall_watch.h"
+#include "postgres/wanted_while.h"
 #include "shard/journal/journal.h"
 #include "shard/journal/leader_statement.h"
 #include "shard/journal/patch.h"
 #include "shard/journal/replica_rows.h"
+#include "shard/sql/read_target.h"
 
 namespace vecext::shard {
 
@@ -35,13 +37,15 @@ public:
 	JournaledShard(const std::shared_ptr<postgres::Pool> &pool, const ReplicaTables &tables,
 				   const std::shared_ptr<LocalShard> &shard, const model::WalConfig &wal,
 				   std::unique_ptr<ReplicaHost> host)
-		: pool_(pool), tables_(tables), host_(std::move(host)), journal_(pool, shard, tables, wal)
+		: pool_(pool), shard_(shard), tables_(tables), host_(std::move(host)), journal_(pool, shard, tables, wal)
 	{
 	}
 
 	replica::Status status() override;
 	void promise(replica::Epoch epoch) override;
 	Executed execute(const UpdateRequest &request, const Leadership &leadership, model::Deadline begin_until) override;
+	std::vector<Executed> execute_group(std::span<const UpdateRequest> requests, const Leadership &leadership,
+										model::Deadline::Time begin_until) override;
 	void append(std::span<const replica::Change> changes, uint64_t acknowledged) override;
 	replica::Patch make_patch(const replica::Status &target, size_t budget) override;
 	void apply_patch(const replica::Patch &patch) override;
@@ -60,10 +64,12 @@ private:
 	using Work = std::function<void(const AdoptedSchema &)>;
 
 	Executed execute_once(const ShardSchema &schema, const UpdateRequest &request, const Leadership &leadership);
-	Executed commit_operation(const ShardSchema &schema, const UpdateRequest &request, const Leadership &leadership,
-							  const RequestProgress &known);
+	void lead(const Leadership &leadership, model::Deadline::Time begin_until, const ReplicaHost::Work &work);
+	std::vector<Executed> commit_operations(const ShardSchema &schema, std::span<const UpdateRequest> requests,
+											const Leadership &leadership, const RequestProgress &known);
 	void commit_changes(const AdoptedSchema &adopted, std::span<const replica::Change> changes, uint64_t acknowledged);
 	std::vector<journal::Change> new_changes(std::span<const replica::Change> changes);
+	ReplicaTables sized_tables() const;
 	Position whole_position();
 	void follow(const Work &write);
 	[[noreturn]] void give_up_rows(const SqlError &error);
@@ -71,6 +77,7 @@ private:
 	void classifying_errors(const std::function<void()> &work);
 
 	const std::shared_ptr<postgres::Pool> pool_;
+	const std::shared_ptr<LocalShard> shard_;
 	const ReplicaTables tables_;
 	const std::unique_ptr<ReplicaHost> host_;
 	Journal journal_;
@@ -104,15 +111,40 @@ Executed JournaledShard::execute(const UpdateRequest &request, const Leadership 
 								 model::Deadline begin_until)
 {
 	Executed executed;
-	classifying_errors([&] {
-		host_->with_columns(begin_until.time, [&](const ShardSchema &schema, uint32_t) {
-			if (!begin_until.gone || !*begin_until.gone)
-				executed = execute_once(schema, request, leadership);
-		});
+	lead(leadership, begin_until.time, [&](const ShardSchema &schema, uint32_t) {
+		if (!begin_until.gone || !*begin_until.gone)
+			executed = execute_once(schema, request, leadership);
 	});
 	if (!executed.is_last)
 		unfinished_ = request.id;
 	return executed;
+}
+
+std::vector<Executed> JournaledShard::execute_group(std::span<const UpdateRequest> requests,
+													const Leadership &leadership, model::Deadline::Time begin_until)
+{
+	std::vector<Executed> executed;
+	lead(leadership, begin_until,
+		 [&](const ShardSchema &schema, uint32_t) { executed = commit_operations(schema, requests, leadership, {}); });
+	if (executed.empty())
+		throw replica_busy("the collection is changing its columns");
+	return executed;
+}
+
+/* A transaction that is left cannot commit after the journal's next one. */
+void JournaledShard::lead(const Leadership &leadership, model::Deadline::Time begin_until,
+						  const ReplicaHost::Work &work)
+{
+	const auto leads = [&] { return !leadership.lasts || leadership.lasts(); };
+	postgres::StallWatch watch(*pool_, tables_.points, begin_until);
+	const postgres::WantedWhile wanted([&] { return leads() && !watch.is_stalled(); });
+	try {
+		classifying_errors([&] { host_->with_columns(begin_until, work); });
+	} catch (const postgres::Unwanted &) {
+		if (leads())
+			throw postgres::StallWatch::timeout();
+		throw NotLeader("the leader was replaced while it waited for its PostgreSQL", true);
+	}
 }
 
 UpdateOutcome JournaledShard::recall(const RequestId &request)
@@ -131,7 +163,9 @@ Executed JournaledShard::execute_once(const ShardSchema &schema, const UpdateReq
 	RequestProgress known = unfinished_ == request.id ? journal_.progress_of(request.id) : RequestProgress();
 	for (bool is_first = true; !known.outcome.operation || known.resume; is_first = false) {
 		try {
-			return commit_operation(schema, request, leadership, known);
+			return commit_operations(schema, {&request, 1}, leadership, known).front();
+		} catch (const postgres::Unwanted &) {
+			throw;
 		} catch (const postgres::ConnectionLost &) {
 			throw;
 		} catch (const model::Error &error) {
@@ -152,39 +186,60 @@ Executed JournaledShard::execute_once(const ShardSchema &schema, const UpdateReq
 	return {known.outcome, std::nullopt, !known.resume};
 }
 
-Executed JournaledShard::commit_operation(const ShardSchema &schema, const UpdateRequest &request,
-										  const Leadership &leadership, const RequestProgress &known)
+/* `known` is empty if there are several requests. */
+std::vector<Executed> JournaledShard::commit_operations(const ShardSchema &schema,
+														std::span<const UpdateRequest> requests,
+														const Leadership &leadership, const RequestProgress &known)
 {
-	const bool adds_data = host_->adds_data(request.operation);
-	if (adds_data)
+	postgres::Growth growth;
+	if (std::ranges::any_of(requests, [this](const UpdateRequest &request) { return adds_data(request.operation); }))
 		host_->check_growth();
-	host_->check_prepared(schema, request);
-	const postgres::RoomClaim room(tables_.collection, host_->growth_of(request.operation));
-	const Position before = whole_position(), next{leadership.epoch, before.operation + 1};
-	if (next.epoch < before.epoch)
-		throw replica_busy(fmt::format("the replica is in epoch {}, not {}", before.epoch, next.epoch));
+	for (const UpdateRequest &request : requests) {
+		host_->check_prepared(schema, request);
+		growth += host_->growth_of(request.operation);
+	}
+	const postgres::RoomClaim room(tables_.collection, growth);
+	const Position before = whole_position();
+	if (leadership.epoch < before.epoch)
+		throw replica_busy(fmt::format("the replica is in epoch {}, not {}", before.epoch, leadership.epoch));
+	const auto position = [&](size_t i) { return Position{leadership.epoch, before.operation + 1 + i}; };
 
-	UpdateStatement update = update_statement(
-		{*pool_, tables_.points, schema, next.operation, known.resume, leadership.has_followers}, request.operation);
-	if (known.outcome.operation)
-		update.missing = known.outcome.missing;
-	Executed executed{{next.operation, update.missing}, std::nullopt, !update.resume};
-	Journal::Transaction transaction = journal_.begin_request(leadership.acknowledged, request.id, known);
-	LeaderStatement statement(tables_, schema, {request.id, next, leadership.has_followers, journal_.id_weight()},
-							  std::move(update), &transaction.statements);
-	const postgres::Result result = journal_.commit(transaction);
+	const std::string table = sized_tables().points;
+	Journal::Transaction transaction = journal_.begin_request(leadership.acknowledged, requests, known);
+	std::vector<LeaderStatement> statements;
+	std::vector<Executed> executed;
+	for (const UpdateRequest &request : requests) {
+		const LeaderStatement::Operation next{request.id, position(executed.size()), leadership.has_followers,
+											  journal_.id_weight()};
+		UpdateStatement update =
+			update_statement({*pool_, table, schema, next.position.operation, known.resume, leadership.has_followers},
+							 request.operation);
+		if (known.outcome.operation)
+			update.missing = known.outcome.missing;
+		executed.push_back({{next.position.operation, update.missing}, std::nullopt, !update.resume});
+		statements.emplace_back(tables_, schema, next, std::move(update), &transaction.statements);
+	}
+	std::vector<postgres::Result> results;
+	results.push_back(journal_.commit(transaction, &results));
 
-	journal::Change change = statement.change(result);
-	change.set_previous_epoch(before.epoch);
-	change.set_adds_data(adds_data);
-	if (statement.overflowed(result))
-		transaction.pruned = next.operation;
-	journal_.advance(transaction, std::array{&change.entry()}, change.points());
+	std::vector<journal::Change> changes(requests.size());
+	std::vector<const journal::Entry *> entries;
+	for (size_t i = 0; i < requests.size(); i++) {
+		const postgres::Result &result = results.at(results.size() - requests.size() + i);
+		journal::Change &change = changes[i] = statements[i].change(result);
+		change.set_previous_epoch(i == 0 ? before.epoch : leadership.epoch);
+		change.set_adds_data(adds_data(requests[i].operation));
+		entries.push_back(&change.entry());
+		if (statements[i].overflowed(result))
+			transaction.pruned = position(i).operation;
+		if (!leadership.has_followers)
+			executed[i].change = replica::Change{position(i), nullptr};
+		else if (change.ByteSizeLong() <= kLargestChange)
+			executed[i].change =
+				replica::Change{position(i), std::make_shared<const std::string>(change.SerializeAsString())};
+	}
+	journal_.advance(transaction, entries, changes.back().points());
 	was_full_ = false;
-	if (!leadership.has_followers)
-		executed.change = replica::Change{next, nullptr};
-	else if (change.ByteSizeLong() <= kLargestChange)
-		executed.change = replica::Change{next, std::make_shared<const std::string>(change.SerializeAsString())};
 	return executed;
 }
 
@@ -211,7 +266,7 @@ void JournaledShard::commit_changes(const AdoptedSchema &adopted, std::span<cons
 		entries.push_back(&change.entry());
 
 	Journal::Transaction transaction = journal_.begin(acknowledged);
-	write_changes(tables_, adopted, decoded, &transaction.statements);
+	write_changes(sized_tables(), adopted, decoded, &transaction.statements);
 	transaction.statements.push_back(insert_entries(tables_, entries));
 	transaction.statements.push_back(
 		arrive_at(tables_, decode_position(entries.back()->position()), decoded.back().points()));
@@ -269,6 +324,14 @@ void JournaledShard::apply_patch(const replica::Patch &patch)
 		journal_.commit(transaction);
 		journal_.status(); /* for the shard's counters */
 	});
+}
+
+/* Plans are cached by their text, and one that was made for a small table may read all of it. */
+ReplicaTables JournaledShard::sized_tables() const
+{
+	ReplicaTables sized = tables_;
+	sized.points += size_comment(shard_->points());
+	return sized;
 }
 
 Position JournaledShard::whole_position()

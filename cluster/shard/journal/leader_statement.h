@@ -18,7 +18,7 @@ public:
 		uint64_t id_weight = 0;     /* of retention.h */
 	};
 
-	/* Appends the statement. It must stay the last one. */
+	/* Appends the statement. Only others of its kind may follow it. */
 	LeaderStatement(const ReplicaTables &tables, const ShardSchema &schema, const Operation &operation,
 					UpdateStatement update, Statements *out);
 

@@ -7,9 +7,10 @@
 #include "shard/routing/leader_request.h"
 
 #include <algorithm>
+#include <random>
 #include <set>
-#include <thread>
 
+#include "base/scheduling/retries.h"
 #include "peer/network.h"
 
 namespace vecext::shard {
@@ -24,11 +25,33 @@ constexpr milliseconds kBetweenConnects{40}, kFirstRoundPause{5}, kLongestRoundP
 /* A peer that has just returned has been silent, and so have all others if this one was frozen. */
 constexpr milliseconds kTimeToBreakSilence{300};
 
+/* SenderMark::abandoned. If two shards share a counter, a call may be refused needlessly, and is repeated. */
+std::atomic<uint64_t> &abandoned_updates(const ShardAddress &address)
+{
+	static std::array<std::atomic<uint64_t>, 4099> counters{};
+	return counters[(address.collection * 61 + address.shard) % counters.size()];
+}
+
+SenderMark sender_mark(const ShardAddress &address)
+{
+	static const uint64_t sender = [] {
+		std::random_device random;
+		return std::uniform_int_distribution<uint64_t>(1)(random);
+	}();
+	return {sender, abandoned_updates(address)};
+}
+
 class LeaderPursuit {
 public:
 	LeaderPursuit(const Replicas &replicas, const LeaderRequest &request, model::Deadline deadline)
 		: replicas_(replicas), request_(request), deadline_(deadline)
 	{
+	}
+
+	~LeaderPursuit()
+	{
+		if (is_in_doubt_)
+			abandoned_updates(replicas_.address)++;
 	}
 
 	void run()
@@ -127,9 +150,9 @@ private:
 	Outcome ask_remote(PeerId peer, const LeaderCall &call)
 	{
 		const std::string_view method = request_.kind == LeaderRequest::kUpdate ? kUpdateMethod : kReadConfirmedMethod;
-		const peer::PendingCall pending =
-			replicas_.network->start_call(peer, method, request_.encode({call.epoch, call.take_over}),
-										  {deadline_.time + request_.grace, deadline_.gone});
+		const Asking asking{call.epoch, call.take_over, Patience::kWait, sender_mark(replicas_.address)};
+		const peer::PendingCall pending = replicas_.network->start_call(
+			peer, method, request_.encode(asking), {deadline_.time + request_.grace, deadline_.gone});
 		while (!pending->wait_until(Clock::now() + 4 * kLookAtEpoch)) {
 			const PlacementPtr now = replicas_.placement();
 			const bool is_deposed = now->epoch > call.epoch && now->leader != peer;
@@ -172,9 +195,8 @@ private:
 
 	void pause(milliseconds time) const
 	{
-		const model::Deadline end = deadline_.not_after(Clock::now() + time);
-		while (!has_moved() && !end.is_over())
-			std::this_thread::sleep_for(kLookAtEpoch);
+		scheduling::wait_until(
+			deadline_.not_after(Clock::now() + time), [this] { return has_moved(); }, scheduling::every(kLookAtEpoch));
 	}
 
 	model::Error failure(ErrorKind kind) const

@@ -364,18 +364,26 @@ std::string take_sql_writes_sql(uint64_t collection, uint32_t shard)
 					   collection, shard);
 }
 
+std::string last_operation_sql(uint64_t collection, uint32_t shard)
+{
+	return fmt::format("SELECT coalesce(max(operation), 0) FROM {}.shards WHERE collection = {} AND shard = {}",
+					   kStorageSchema, collection, shard);
+}
+
 /* The condition runs before the change, and limits its waits for rows. The count is below 0 if the API deletes
  * what SQL has written and the counter does not have yet. */
 std::string recorded_change_sql(const std::string &change, uint64_t collection, uint32_t shard, uint64_t operation,
 								postgres::Parameters *parameters)
 {
-	return fmt::format("WITH changed AS ({}) UPDATE {}.shards SET {},"
-					   " points = points + (SELECT coalesce(sum(added), 0) FROM changed)"
-					   " WHERE {} AND set_config('lock_timeout', '100ms', true) <> ''"
-					   " RETURNING greatest(points, 0)",
-					   change, kStorageSchema,
-					   assign_operation(parameters->add_integer(static_cast<int64_t>(operation))),
-					   in_last_lap(fmt::format("collection = {} AND shard = {}", collection, shard)));
+	const std::string number = parameters->add_integer(static_cast<int64_t>(operation));
+	return fmt::format(
+		"WITH changed AS ({}) UPDATE {}.shards SET {},"
+		" points = points + (SELECT coalesce(sum(added), 0) FROM changed)"
+		" + CASE WHEN operation > {} THEN qdrant_storage.fail('{}', 'an outdated write was refused')::int ELSE 0 END"
+		" WHERE {} AND set_config('lock_timeout', '100ms', true) <> ''"
+		" RETURNING greatest(points, 0)",
+		change, kStorageSchema, assign_operation(number), number, kOutdatedOperation,
+		in_last_lap(fmt::format("collection = {} AND shard = {}", collection, shard)));
 }
 
 } /* namespace vecext::shard */

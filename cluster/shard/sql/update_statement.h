@@ -51,7 +51,12 @@ inline constexpr char kPreferIndexes[] = "SELECT set_config('enable_seqscan', 'o
 /* A change that deletes the notes of what SQL has written, and returns the points that they added. */
 std::string take_sql_writes_sql(uint64_t collection, uint32_t shard);
 
-/* On a single node: runs a change, records it as that operation, and returns the shard's number of points. */
+inline constexpr char kOutdatedOperation[] = "VX003"; /* an SQLSTATE */
+
+std::string last_operation_sql(uint64_t collection, uint32_t shard);
+
+/* On a single node: runs a change, records it as that operation, and returns the shard's number of points.
+ * It raises kOutdatedOperation if a later operation is recorded already. */
 std::string recorded_change_sql(const std::string &change, uint64_t collection, uint32_t shard, uint64_t operation,
 								postgres::Parameters *parameters);
 

@@ -27,12 +27,16 @@ void encode_target(const Target &target, pb::Target *message)
 	message->set_take_over(target.asking.take_over);
 	message->set_can_fail_over(target.asking.patience == Patience::kFailOver);
 	message->set_routing(target.routing);
+	message->set_sender(target.asking.mark.sender);
+	message->set_abandoned(target.asking.mark.abandoned);
 }
 
 Target decode_target(const pb::Target &message)
 {
-	const Asking asking{message.epoch(), message.take_over(),
-						message.can_fail_over() ? Patience::kFailOver : Patience::kWait};
+	const Asking asking{message.epoch(),
+						message.take_over(),
+						message.can_fail_over() ? Patience::kFailOver : Patience::kWait,
+						{message.sender(), message.abandoned()}};
 	return {message.collection(),
 			message.name(),
 			message.shard(),

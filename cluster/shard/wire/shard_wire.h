@@ -26,6 +26,7 @@ struct Asking {
 	uint64_t epoch = 0; /* this and the next as in LeaderCall */
 	bool take_over = false;
 	Patience patience = Patience::kWait;
+	SenderMark mark{};
 };
 
 struct Target {

@@ -101,15 +101,17 @@ def test_all_shards_work_at_the_same_time(a, b, c):
     tap.same(len(found.result()["points"]), 10)
 
 
-def test_an_update_that_began_in_time_is_applied_and_a_later_one_is_not(a, b, c):
+def test_updates_that_wait_for_a_lock_end_by_their_timeouts(a, b, c):
     ids = ids_on(c)[:1]
+    a.put(UPSERT, points(ids, by="earlier"))
     with locked(c, "SHARE") as threads:
-        first = threads.submit(a.put, f"{UPSERT}&timeout=1", points(ids, by="first"))
+        first = threads.submit(a.request, "PUT", f"{UPSERT}&timeout=3", points(ids, by="first"))
         wait_for_sessions(c, WAITING, 1)
-        fails(b.request("PUT", f"{UPSERT}&timeout=1", points(ids, by="second")), 408, "'update' timed out after 1s")
+        fails(b.request("PUT", f"{UPSERT}&timeout=1", points(ids, by="second")), 408, "'update' timed out")
         tap.same(len(a.post(f"{ITEMS}/points/query", QUERY)["points"]), 10)
-    tap.same(first.result()["status"], "wait_timeout")
-    tap.same(b.get(f"{ITEMS}/points/{ids[0]}")["payload"], {"by": "first"})
+        fails(first.result(), 408, "'update' timed out")
+        wait_for_sessions(c, WAITING, 0)
+    tap.same(b.get(f"{ITEMS}/points/{ids[0]}")["payload"], {"by": "earlier"})
 
 
 def test_a_peer_that_waits_for_another_can_still_add_a_column(a, b, c):

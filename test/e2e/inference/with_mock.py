@@ -274,7 +274,8 @@ def test_a_slow_service_delays_only_its_requests(node):
     release, count = threading.Event(), WORKERS + 4
     service.planned = [lambda call: release.wait() and embed(call)] * 2 * count
     with ThreadPoolExecutor(2 * count) as pool:
-        slow = [pool.submit(upsert, node, text([9, 7])) for _ in range(count)]
+        other = {"points": [{"id": 7, "vector": {"dense": text([9, 7])}}]}
+        slow = [pool.submit(node.request, "PUT", f"{C}/points", other) for _ in range(count)]
         slow += [pool.submit(node.request, "POST", f"{C}/points/query", nearest(text([9, 7]))) for _ in range(count)]
         try:
             wait_until(lambda: len(service.calls) >= 2 * WORKERS, "the calls")
@@ -288,14 +289,25 @@ def test_a_slow_service_delays_only_its_requests(node):
         same({request.result().status for request in slow}, {200})
 
 
-def test_an_abandoned_upsert_is_not_written(node):
+def test_an_abandoned_upsert_does_not_overwrite_the_next_one(node):
     release = hold_next_call()
     with contextlib.closing(node.connect()) as connection:
         connection.request("PUT", f"{C}/points", json.dumps(points(text([9, 8]))), {"api-key": "manager"})
         wait_until(lambda: service.calls, "the call")
         connection.sock.shutdown(socket.SHUT_WR)  # the server sees a hang-up, and we still see the request's end
+        same(upsert(node, [3, 4]).status, 200)
         release.set()
-        same((connection.getresponse().status, stored(node)), (408, []))
+        same((connection.getresponse().status, stored(node)), (408, [[3, 4]]))
+
+
+def test_an_update_waits_for_an_earlier_text_of_its_point(node):
+    release = hold_next_call()
+    with ThreadPoolExecutor() as pool:
+        first = pool.submit(upsert, node, text([9, 6]))
+        wait_until(lambda: service.calls, "the call")
+        status = upsert(node, [3, 4], query="?timeout=1").status
+        release.set()
+    same((first.result().status, status, stored(node)), (200, 408, [[9, 6]]))
 
 
 def test_telemetry_names_the_models(node):

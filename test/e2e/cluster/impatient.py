@@ -1,0 +1,272 @@
+# impatient.py: an update that its client gave up takes effect before that client's next one, or never.
+#
+# Sequential clients time out and go on, while random events hold up the server. Each client has its own points. The
+# model keeps every payload that a point may have. SEED is the first seed, and SEEDS their number on each setup.
+
+import contextlib
+import http.client
+import itertools
+import json
+import os
+import random
+import socket
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import grpc
+import psycopg
+import pytest
+from qdrant_client import grpc as pb
+from replicated import Replicated
+from tap import same
+from waiting import wait_until
+
+SETTINGS = {"cluster.replica_timeout_ms": 2000}
+FIRST_SEED = int(os.environ.get("SEED", "1"))
+SEEDS = int(os.environ.get("SEEDS", 7 * int(os.environ.get("VECEXT_TEST_SCALE", "1"))))
+CLIENTS, DIMENSIONS = 6, 384
+CONFIG = {"vectors": {"size": DIMENSIONS, "distance": "Dot"}, "shard_number": 2}
+PATH = "/collections/impatient"
+IDS = itertools.count(1)
+
+
+def points(ids, payload):
+    return {"points": [{"id": i, "vector": [i % 97 + 1] + [1] * (DIMENSIONS - 1), "payload": payload} for i in ids]}
+
+
+class Client:
+    """`possible` has the states that each point may have: None, or the set of its payload's keys."""
+
+    def __init__(self, node, seed):
+        self.node, self.draw = node, random.Random(seed)
+        self.possible, self.history, self.abandoned = {}, [], 0
+        self.patience = self.draw.choice([0.05, 0.15, 0.4])
+
+    def run(self, calm):
+        """It moves to new points after each success, so that no later update hides a fault."""
+        with grpc.insecure_channel(f"{self.node.host}:{self.node.grpc_port}") as self.channel:
+            while not calm.is_set():
+                ids = [next(IDS) for _ in range(3)]
+                self.possible |= {i: {None} for i in ids}
+                self.update("upsert", ids, self.patience)
+                wait_until(lambda ids=ids: self.draw_update(ids, 30 if calm.is_set() else self.patience), "a success")
+                calm.wait(self.draw.random() / 10)
+
+    def draw_update(self, ids, seconds):
+        kind = self.draw.choice(["upsert", "upsert", "grpc", "delete", "batch", "filter", "payload"])
+        return self.update(kind, self.draw.sample(ids, 1 if kind == "payload" else self.draw.randint(1, 3)), seconds)
+
+    def update(self, kind, ids, seconds):
+        token = f"t{len(self.history)}"
+        try:
+            is_acknowledged = self.send(kind, ids, token, seconds)
+        except (OSError, http.client.HTTPException, grpc.RpcError):
+            is_acknowledged = False
+        self.history.append((token, kind, ids, is_acknowledged))
+        self.abandoned += not is_acknowledged
+        for i in ids:
+            before = self.possible[i]
+            if kind in ("filter", "payload"):
+                after = {state and state | {token} for state in before}
+            else:
+                after = {None if kind == "delete" else frozenset([token])}
+            self.possible[i] = after if is_acknowledged else before | after | ({None} if kind == "batch" else set())
+        return is_acknowledged
+
+    def send(self, kind, ids, token, seconds):
+        if kind == "grpc":
+            vectors, payload = pb.Vectors(vector=pb.Vector(data=[1] * DIMENSIONS)), {token: pb.Value(integer_value=1)}
+            given = [pb.PointStruct(id=pb.PointId(num=i), vectors=vectors, payload=payload) for i in ids]
+            pb.PointsStub(self.channel).Upsert(pb.UpsertPoints(collection_name="impatient", points=given), seconds)
+            return True
+        upsert = points(ids, {token: 1})
+        method, route, body = {
+            "upsert": ("PUT", "", upsert),
+            "delete": ("POST", "/delete", {"points": ids}),
+            "batch": ("POST", "/batch", {"operations": [{"delete": {"points": ids}}, {"upsert": upsert}]}),
+            "filter": ("POST", "/payload", {"payload": {token: 1}, "filter": {"must": {"has_id": ids}}}),
+            "payload": ("POST", "/payload", {"payload": {token: 1}, "points": ids}),
+        }[kind]
+        path = f"{self.draw.choice([PATH, PATH + '_alias'])}/points{route}{self.draw.choice(['', '?timeout=1'])}"
+        answer = self.node.request(method, path, body, seconds=seconds)
+        assert answer.status in (200, 408, 500, 503), answer
+        return answer.status == 200
+
+    def check(self):
+        found = self.node.post(f"{PATH}/points?consistency=all", {"ids": list(self.possible), "with_payload": True})
+        stored = {point["id"]: frozenset(point["payload"]) for point in found}
+        for i, possible in self.possible.items():
+            updates = [update for update in self.history if i in update[2]]
+            assert stored.get(i) in possible, f"point {i} has {stored.get(i)} after {updates}"
+
+
+def tables(session):
+    query = "SELECT format('qdrant_storage.c%s_s%s', collection, shard) FROM qdrant_storage.shards"
+    return [row[0] for row in session.execute(query)]
+
+
+@contextlib.contextmanager
+def transaction(node, statement):
+    with psycopg.connect(node.conninfo) as session:
+        for table in tables(session):
+            session.execute(statement.format(table))
+        yield
+        session.rollback()
+
+
+def held_rows(node):
+    """Some of the next points wait for these uncommitted ones."""
+    first = next(IDS) + 3
+    rows = f"SELECT i::text::point_id, 0 FROM generate_series({first}, {first + 300}, 5) i"
+    return transaction(node, f"INSERT INTO {{}} (id, version) {rows} ON CONFLICT DO NOTHING")
+
+
+def locked_tables(node):
+    return transaction(node, "LOCK {}")
+
+
+@contextlib.contextmanager
+def frozen_node(node, pid=None):
+    node.freeze(pid)
+    try:
+        yield
+    finally:
+        node.thaw()
+
+
+def frozen_postgresql(node):
+    return frozen_node(node, node.postgres_pid())
+
+
+@contextlib.contextmanager
+def lost_connections(node):
+    with locked_tables(node):
+        yield
+        node.psql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event_type = 'Lock'")
+
+
+EVENTS = [held_rows, frozen_node, frozen_postgresql, locked_tables, lost_connections]
+
+
+def play(nodes, seed, settle):
+    draw, calm = random.Random(seed), threading.Event()
+    clients = [Client(draw.choice(nodes), draw.random()) for _ in range(CLIENTS)]
+    with ThreadPoolExecutor(CLIENTS) as pool:
+        running = [pool.submit(client.run, calm) for client in clients]
+        try:
+            time.sleep(draw.random() / 5)
+            with EVENTS[seed % len(EVENTS)](draw.choice(nodes)):
+                time.sleep(draw.choice([0.5, 0.5, 0.8, 1.3, 4]))  # the longest causes a failover
+        finally:
+            calm.set()
+    for client in running:
+        client.result()
+    settle()
+    return clients
+
+
+def play_seeds(nodes, settle):
+    """Clients are checked at the end, so that a late update has had its time."""
+    played = {seed: play(nodes, seed, settle) for seed in range(FIRST_SEED, FIRST_SEED + SEEDS)}
+    failures = {}
+    for seed, clients in played.items():
+        try:
+            for client in clients:
+                client.check()
+        except AssertionError as error:
+            failures[seed] = str(error)
+    assert not failures, f"{len(failures)} of {SEEDS} seeds fail: {failures}"
+    assert sum(client.abandoned for clients in played.values() for client in clients) >= SEEDS
+
+
+def add_alias(node):
+    alias = {"collection_name": "impatient", "alias_name": "impatient_alias"}
+    node.post("/collections/aliases?timeout=60", {"actions": [{"create_alias": alias}]})
+
+
+@pytest.fixture(scope="session")
+def single(node):
+    node.put(PATH, CONFIG)
+    add_alias(node)
+    return node
+
+
+@pytest.fixture(scope="session")
+def replicated(peers):
+    collection = Replicated(peers, "impatient", **CONFIG)
+    add_alias(peers[0])
+    return collection
+
+
+def upsert(node, ids, payload, query=""):
+    return node.request("PUT", f"{PATH}/points?wait=true{query}", points(ids, payload))
+
+
+def check_shared_commits(*nodes):
+    """Updates pile up behind a lock. A constraint refuses the bad one, which no check before its statement can see."""
+    for node in nodes:
+        with psycopg.connect(node.conninfo) as session:
+            names = tables(session)
+            for table in names:
+                session.execute(f"ALTER TABLE {table} ADD CHECK ((payload ->> 'n')::int > 0)")
+
+    def pile_up(payloads):
+        with ThreadPoolExecutor(len(payloads)) as pool, contextlib.ExitStack() as locks:
+            for each in nodes:
+                locks.enter_context(transaction(each, "LOCK {} IN SHARE MODE"))
+            answers = [pool.submit(upsert, node, [next(IDS)], payload) for payload in payloads]
+            time.sleep(0.5)  # no state shows that an update has joined the queue
+        return [answer.result().status for answer in answers]
+
+    def shares_commits():
+        n = next(IDS)
+        same(pile_up([{"n": n}] * 12), [200] * 12)
+        query = "SELECT xmin, {0}, version FROM {1} WHERE payload ->> 'n' = '{2}'"
+        rows = [row for i, table in enumerate(names) for row in node.psql(query.format(i, table, n)).split()]
+        same(len({row.partition("|")[2] for row in rows}), 12, "different operations")
+        return len({row.partition("|")[0] for row in rows}) <= 6
+
+    wait_until(shares_commits, seconds=30)
+    statuses = pile_up([{"n": 1}] * 6 + [{"n": "bad"}] + [{"n": 1}] * 5)
+    same([status == 200 for status in statuses], [True] * 6 + [False] + [True] * 5)
+
+
+def test_a_node_shares_commits_and_a_bad_update_fails_alone(single):
+    check_shared_commits(single)
+
+
+def test_a_client_may_close_its_half_of_the_connection(single):
+    point = next(IDS)
+    for edition in range(20):
+        with contextlib.closing(single.connect()) as connection:
+            connection.request("PUT", f"{PATH}/points", json.dumps(points([point], {"edition": edition})))
+            connection.sock.shutdown(socket.SHUT_WR)
+            same(connection.getresponse().status, 200)
+
+
+def test_a_stalled_update_ends_by_its_timeout_and_cannot_commit_after_the_next(single):
+    point = next(IDS)
+    for event in (locked_tables, frozen_postgresql):
+        same(upsert(single, [point], {}).status, 200)
+        backends = single.psql("SELECT pid FROM pg_stat_activity WHERE query LIKE 'WITH %changed AS%'").split()
+        with event(single):
+            same(upsert(single, [point], {"edition": 1}, "&timeout=1").status, 408, event.__name__)
+        same(upsert(single, [point], {"edition": 2}).status, 200)
+        active = f"SELECT pid FROM pg_stat_activity WHERE state = 'active' AND pid IN ({','.join(backends)})"
+        wait_until(lambda active=active: not single.psql(active), "the end of the stalled statement")
+        same(single.get(f"{PATH}/points/{point}")["payload"], {"edition": 2})
+
+
+def test_impatient_clients_of_a_node(single):
+    play_seeds([single], lambda: None)
+
+
+def test_leaders_share_commits_and_a_bad_update_fails_alone(replicated):
+    check_shared_commits(*replicated.peers)
+    replicated.wait_until_equal()
+
+
+def test_impatient_clients_of_three_peers(replicated):
+    play_seeds(replicated.peers, replicated.wait_until_active)
+    replicated.wait_until_equal()
