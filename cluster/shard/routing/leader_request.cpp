@@ -156,8 +156,8 @@ private:
 		while (!pending->wait_until(Clock::now() + 4 * kLookAtEpoch)) {
 			const PlacementPtr now = replicas_.placement();
 			const bool is_deposed = now->epoch > call.epoch && now->leader != peer;
-			const bool has_choice = was_refused_ || !successors_.empty();
-			const bool is_lost = has_choice && Clock::now() - asked_at_ >= kTimeToBreakSilence && is_silent(peer);
+			const bool may_leave = was_refused_ || !successors_.empty() || deadline_.is_over();
+			const bool is_lost = may_leave && Clock::now() - asked_at_ >= kTimeToBreakSilence && is_silent(peer);
 			if (!is_deposed && !is_lost)
 				continue;
 			note_doubt();

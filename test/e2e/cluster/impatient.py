@@ -270,3 +270,20 @@ def test_leaders_share_commits_and_a_bad_update_fails_alone(replicated):
 def test_impatient_clients_of_three_peers(replicated):
     play_seeds(replicated.peers, replicated.wait_until_active)
     replicated.wait_until_equal()
+
+
+def test_updates_for_a_frozen_only_replica_end_by_their_timeouts_and_stay_in_order(peers):
+    collection = Replicated(peers, "alone", **CONFIG | {"shard_number": 1, "replication_factor": 1})
+    [leader] = collection.roles()
+    sender = next(peer for peer in peers if peer is not leader)
+
+    def send(edition, seconds):
+        path = f"{collection.path}/points?timeout={seconds}"
+        return sender.request("PUT", path, points([1], {"edition": edition}), seconds=seconds + 20).status
+
+    same(send(0, 60), 200)
+    with frozen_node(leader):
+        assert {send(edition, 1) for edition in (1, 2)} <= {408, 500}
+    wait_until(lambda: send(3, 60) == 200, "the next update")
+    collection.wait_until_equal()
+    same(sender.get(f"{collection.path}/points/1")["payload"], {"edition": 3})

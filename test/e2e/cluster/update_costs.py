@@ -119,6 +119,18 @@ def test_an_update_of_a_tenant_does_not_read_the_whole_index_of_a_range(nodes):
     same(everywhere(nodes, f"SELECT max((payload -> 'ts')::int) FROM {table}"), [str(TENANTS - 1)] * len(nodes))
 
 
+def test_a_plan_for_a_small_table_does_not_outlive_its_growth(nodes):
+    def buffers():
+        changes = ({"set_payload": {"points": [i], "payload": {"a": next(numbers)}}} for i in range(20))
+        return cost(nodes, BUFFERS, *changes)
+
+    load_tenants(nodes, 20)
+    small = buffers()
+    update(nodes[0], upsert([{"id": i, "vector": {}, "payload": {"pad": "x" * 200}} for i in range(20, 5000)]))
+    large = buffers()
+    assert all(after <= 3 * before for before, after in zip(small, large, strict=True)), f"{small} became {large}"
+
+
 def test_unchanged_points_are_not_written(nodes):
     half = DOT | {"datatype": "float16"}
     vectors = {

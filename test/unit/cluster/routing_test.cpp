@@ -288,6 +288,22 @@ TEST_F(ShardRouting, RefusalsEndAtTheDeadline)
 				   [&] { update(100ms); }));
 }
 
+TEST_F(ShardRouting, OnlyAnUpdateInDoubtRaisesTheSendersMark)
+{
+	std::atomic<bool> is_in_doubt = false;
+	on_update_ = [&](const Arrival &arrival) -> uint64_t {
+		if (is_in_doubt.exchange(false))
+			throw NotLeader("lost", true);
+		EXPECT_NE(arrival.asking.mark.sender, 0u);
+		return arrival.asking.mark.abandoned;
+	};
+	start();
+	const uint64_t first = update();
+	is_in_doubt = true;
+	EXPECT_EQ(update(), first);
+	EXPECT_EQ(update(), first + 1);
+}
+
 TEST_F(ShardRouting, AReadNeedsOneLivingReplica)
 {
 	start();
