@@ -22,6 +22,7 @@ extern "C" {
 #include "foreign/modify.h"
 #include "foreign/options.h"
 #include "foreign/own_tables.h"
+#include "foreign/transaction.h"
 #include "foreign/paths.h"
 #include "hnsw/access_method.h"
 #include "hnsw/column_guard.h"
@@ -172,6 +173,7 @@ void on_executor_start(QueryDesc *query, int flags)
 	foreign::refuse_exchanged_tables(query);
 	if (!(flags & EXEC_FLAG_EXPLAIN_ONLY))
 		foreign::refuse_tables_behind_pending_rows(query);
+	foreign::keep_pending_rows_visible(query);
 	const pg::PathScope path = pg::enter_path_for_plan();
 	(earlier_hooks.executor_start ? earlier_hooks.executor_start : standard_ExecutorStart)(query, flags);
 	pg::leave_application_path(path);

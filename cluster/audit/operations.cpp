@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "vecext/commit_format.h"
 #include "vecext/row_format.h"
 
 namespace vecext::audit {
@@ -88,7 +89,8 @@ std::string_view sql_write_of(std::string_view message)
 {
 	constexpr std::string_view kNames[] = {"sql_insert", "sql_update", "sql_delete", "sql_insert"}; /* by rows::Write */
 	rows::Reader in(message);
-	in.number(); /* the version */
+	if (in.number() == rows::kStepVersion)
+		return "sql_commit";
 	const uint64_t kind = in.number(std::size(kNames) - 1);
 	return in.has_failed() ? "" : kNames[kind];
 }

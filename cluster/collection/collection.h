@@ -32,12 +32,16 @@
 #include "shard/update_outcome.h"
 
 namespace vecext::model {
+struct CommitStep;
+struct Receipt;
 struct RowQuery;
 struct RowWrites;
 struct RowsDescription;
 }
 
 namespace vecext::collection {
+
+class OpenCommits;
 
 class Collection final : public IndexHost {
 public:
@@ -125,7 +129,9 @@ public:
 	/* As a table of SQL (model/rows.h). A failed write has changed nothing, unless its error has kPartlyWritten. */
 	model::RowsDescription describe_rows(bool with_points);
 	std::string read_rows(const std::shared_ptr<const model::RowQuery> &query, const model::ReadParams &params);
-	void write_rows(const model::RowWrites &writes, const model::UpdateParams &params);
+	void write_rows(const model::RowWrites &writes, const model::UpdateParams &params, OpenCommits &commits);
+	model::Receipt take_commit_step(const model::CommitStep &step, const model::UpdateParams &params,
+									OpenCommits &commits);
 
 private:
 	StatePtr await_newer_state(const StatePtr &known, model::Deadline until) const; /* null at the deadline */
@@ -164,7 +170,9 @@ private:
 													  model::UpdateOperation operation, model::WriteOrdering ordering,
 													  model::Deadline until);
 
-	/* collection_rows.cpp */
+	/* collection_commit.cpp */
+	void write_by_shards(const State &state, std::vector<model::UpdateOperation> operations,
+						 const model::RowWrites &writes, model::UpdateParams params);
 	std::vector<model::UpdateOperation> checked_rows(const State &state, const model::RowWrites &writes,
 													 model::Deadline until);
 

@@ -1,25 +1,13 @@
 /*
- * collection_rows.cpp: a collection as a table of SQL (rows/).
+ * collection_rows.cpp: reads a collection as a table of SQL (rows/).
  */
 #include "collection/attached/refusals.h"
 #include "collection/collection.h"
 #include "collection/limits/strict_mode.h"
 #include "collection/rows/reads.h"
-#include "collection/rows/writes.h"
 #include "shard/sql/row_columns.h"
 
 namespace vecext::collection {
-
-namespace {
-
-model::Error changed_since_read(const model::PointId &id, rows::Write kind)
-{
-	const char *cause = kind == rows::Write::kInsertNew ? " was inserted by another transaction too"
-														: " was changed, moved or deleted after it was read";
-	return model::bad_request("Point " + model::to_string(id) + cause).with_sqlstate(model::kConcurrentChange);
-}
-
-} /* namespace */
 
 /* A planner waits for the count, and can do without it. */
 model::RowsDescription Collection::describe_rows(bool with_points)
@@ -58,59 +46,6 @@ std::string Collection::read_rows(const model::SharedRowQuery &query, const mode
 	}
 	usage_.add_read({}, start);
 	return answer;
-}
-
-/* The leaders compare the versions again. Comparing them here lets most conflicts end with nothing written. */
-std::vector<model::UpdateOperation> Collection::checked_rows(const State &state, const model::RowWrites &writes,
-															 model::Deadline until)
-{
-	const model::StrictModeConfig *limits = StrictMode(state.stored.config, state.schema).limits();
-	auto operations =
-		row_operations(state.schema, writes, limits ? limits->upsert_max_batchsize.value_or(UINT64_MAX) : UINT64_MAX);
-	for (model::UpdateOperation &operation : operations) {
-		check(state, operation, until);
-		state.shards.layout().check_keys(operation);
-		prepare(state, &operation);
-		const model::RowGuard *guard = model::guard_of(operation);
-		if (!guard || (context_.network && writes.rows.size() == 1 && !writes.only_checks))
-			continue;
-		const shard::Selector key = std::visit([](const auto &request) { return request.shard_key; }, operation);
-		if (const auto id = with_state([&](const State &now) { return first_changed(now, key, *guard, until); }))
-			throw changed_since_read(*id, writes.kind);
-	}
-	return operations;
-}
-
-void Collection::write_rows(const model::RowWrites &writes, const model::UpdateParams &params)
-{
-	const scheduling::Permit permit = update_permit(params);
-	const auto start = std::chrono::steady_clock::now();
-	const model::Deadline until = context_.deadline({});
-	const StatePtr now = settled_state();
-	refuse_rows_of_table(now->stored);
-	if (writes.kind != rows::Write::kDelete && !now->shards.local().empty())
-		context_.quota->check_growth();
-	std::vector<model::UpdateOperation> operations = checked_rows(*now, writes, until);
-	if (!writes.was_checked)
-		take_writes(*now, operations, until);
-	if (writes.only_checks)
-		return;
-	const Traffic written = traffic_of(operations);
-	std::optional<model::PointId> refused;
-	bool has_written = false;
-	try {
-		for (size_t i = 0; i < operations.size() && !refused; i++)
-			for (const shard::UpdateOutcome &outcome : update_shards(*now, std::move(operations[i]), params)) {
-				refused = refused ? refused : outcome.missing;
-				has_written = has_written || !outcome.missing;
-			}
-	} catch (const model::Error &error) {
-		throw error.with_sqlstate(model::kPartlyWritten);
-	}
-	if (refused)
-		throw changed_since_read(*refused, writes.kind)
-			.with_sqlstate(has_written ? model::kPartlyWritten : model::kConcurrentChange);
-	usage_.add_write(written, start);
 }
 
 } /* namespace vecext::collection */

@@ -122,6 +122,12 @@ Served<shard::UpdateOutcome> ReplicaService::update(const shard::UpdateCall &cal
 	const StatePtr now = collection_.settled_state();
 	const shard::Replicas &replicas = served_replicas(now->shards, call.target, ServedAs::kLeader);
 	try {
+		if (call.reservation) {
+			shard::UpdateOutcome outcome;
+			if (replicas.own->reserve(replicas.address, leader_call(call.target, begin_until), *call.reservation))
+				outcome.operation = replicas.table->operations();
+			return {outcome, replicas.table->points()};
+		}
 		const shard::UpdateRequest request{call.id, call.target.columns, call.operation};
 		return {replicas.own->update(replicas.address, leader_call(call.target, begin_until), request),
 				replicas.table->points()};

@@ -10,6 +10,7 @@
 #include "collection/limits/update_checks.h"
 #include "collection/replica_service.h"
 #include "collection/reports.h"
+#include "collection/rows/open_commits.h"
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "dispatch/embedding.h"
@@ -94,7 +95,8 @@ Dispatcher::Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::sha
 					   std::shared_ptr<inference::Embedder> embedder)
 	: toc_(std::move(toc)), cluster_(std::move(cluster)),
 	  embedder_(embedder ? std::move(embedder) : std::make_shared<inference::Embedder>(config::InferenceSettings())),
-	  order_(std::make_shared<UpdateOrder>())
+	  order_(std::make_shared<UpdateOrder>()),
+	  commits_(toc_ ? std::make_shared<collection::OpenCommits>(toc_->pool()) : nullptr)
 {
 }
 
@@ -393,20 +395,6 @@ std::string Dispatcher::read_rows(const std::string &name, const model::SharedRo
 	if (query->version > rows::kFirstVersion && query->version > rows_version())
 		throw model::bad_request("A peer or its extension is too old: " + std::string(rows::kUnknownVersion));
 	return find_for_read(name, params)->read_rows(query, params);
-}
-
-void Dispatcher::write_rows(const std::string &name, const model::RowWrites &writes, const model::UpdateParams &params)
-{
-	enter_lane("updates", name, params.timeout_seconds);
-	const auto found = cluster_ ? cluster_->find_current(name, std::nullopt, params.timeout_seconds) : toc_->get(name);
-	if (writes.kind != rows::Write::kDelete)
-		toc_->write_gate().require_open();
-	std::vector<model::PointId> ids;
-	for (const model::RowWrites::Row &row : writes.rows)
-		ids.push_back(postgres::read_point_id(row.id));
-	const UpdateOrder::Place place(*order_, {found->number(), std::move(ids)});
-	place.await_turn(params);
-	found->write_rows(writes, params);
 }
 
 /* ---- the node ---- */

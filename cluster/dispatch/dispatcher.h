@@ -29,6 +29,7 @@
 #include "model/update.h"
 
 namespace vecext::model {
+struct CommitStep;
 struct RowQuery;
 struct RowWrites;
 struct RowsDescription;
@@ -36,6 +37,7 @@ struct RowsDescription;
 
 namespace vecext::collection {
 class Collection;
+class OpenCommits;
 class TableOfContent;
 }
 
@@ -122,6 +124,8 @@ public:
 	std::string read_rows(const std::string &name, const std::shared_ptr<const model::RowQuery> &query,
 						  const model::ReadParams &params);
 	void write_rows(const std::string &name, const model::RowWrites &writes, const model::UpdateParams &params);
+	std::string take_commit_step(const std::string &name, const model::CommitStep &step,
+								 const model::UpdateParams &params);
 
 	/* The indexes of all replicas. */
 	std::vector<model::ReplicaReport> inspect_indexes(const std::string &name, const model::IndexesRequest &request,
@@ -186,6 +190,7 @@ private:
 	std::shared_ptr<Cluster> cluster_;
 	std::shared_ptr<inference::Embedder> embedder_;
 	std::shared_ptr<UpdateOrder> order_;
+	std::shared_ptr<collection::OpenCommits> commits_;
 };
 
 } /* namespace vecext::dispatch */

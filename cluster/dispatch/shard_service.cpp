@@ -39,11 +39,19 @@ std::string serve_shard_read(const CollectionAt &find, ServedAs role, std::strin
 	}
 }
 
+/* A commit that holds points must not wait in a lane behind those that wait for it. */
+std::string lane_of_update(const shard::UpdateCall &call)
+{
+	if (call.reservation && call.reservation->kind == shard::Reservation::kTake)
+		return "reservations in shard " + std::to_string(call.target.shard);
+	return call.reservation || model::commit_of(call.operation) != 0 ? "commits" : "updates";
+}
+
 std::string serve_shard_update(const CollectionAt &find, std::string_view bytes, const peer::Caller &caller)
 {
 	const shard::UpdateCall call = shard::decode_update_call(bytes);
 	const model::Deadline begin_until(caller.deadline.time - call.grace, caller.deadline.gone);
-	enter_peer_lane("updates", call.target.name, begin_until);
+	enter_peer_lane(lane_of_update(call).c_str(), call.target.name, begin_until);
 	const auto collection = find(call.target.collection, call.target.name, call.target.revision, begin_until);
 	try {
 		const auto served = ReplicaService(*collection).update(call, begin_until);

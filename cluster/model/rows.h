@@ -104,6 +104,7 @@ struct RowWrites {
 	rows::Write kind = rows::Write::kInsert;
 	std::vector<RowColumn> columns;
 	std::vector<Row> rows;
+	uint64_t commit = 0;   /* that has reserved the points by the steps of commit_step.h */
 	bool replaces = false; /* an update also clears the columns that it does not name */
 	bool only_checks = false;
 	bool was_checked = false; /* by such a request, which has also paid the rate limit. Only a manager meets one. */

@@ -54,4 +54,20 @@ std::vector<PointId> named_ids(const UpdateOperation &operation)
 	return ids;
 }
 
+uint64_t commit_of(const UpdateOperation &operation)
+{
+	if (const auto *upsert = std::get_if<UpsertPoints>(&operation))
+		return upsert->commit;
+	const auto *deletion = std::get_if<DeletePoints>(&operation);
+	return deletion ? deletion->commit : 0;
+}
+
+void set_commit(UpdateOperation *operation, uint64_t commit)
+{
+	if (auto *upsert = std::get_if<UpsertPoints>(operation))
+		upsert->commit = commit;
+	else
+		std::get<DeletePoints>(*operation).commit = commit;
+}
+
 } /* namespace vecext::model */

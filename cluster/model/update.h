@@ -73,12 +73,14 @@ struct UpsertPoints {
 	UpdateMode mode = UpdateMode::kUpsert;
 	std::optional<ShardKeySelector> shard_key;
 	std::shared_ptr<const RowGuard> guard{};
+	uint64_t commit = 0; /* the COMMIT from SQL that has reserved the points; 0 for none */
 };
 
 struct DeletePoints {
 	PointSelection selection;
 	std::optional<ShardKeySelector> shard_key;
 	std::shared_ptr<const RowGuard> guard{};
+	uint64_t commit = 0; /* as in UpsertPoints */
 };
 
 struct SetPayload {
@@ -127,5 +129,9 @@ using UpdateOperation = std::variant<UpsertPoints, DeletePoints, SetPayload, Ove
 const RowGuard *guard_of(const UpdateOperation &operation); /* null without one */
 bool selects_by_filter(const UpdateOperation &operation);   /* it may change other points than named_ids() */
 std::vector<PointId> named_ids(const UpdateOperation &operation);
+
+/* Only upserts and deletions of points have a commit. */
+uint64_t commit_of(const UpdateOperation &operation);
+void set_commit(UpdateOperation *operation, uint64_t commit);
 
 } /* namespace vecext::model */

@@ -279,8 +279,31 @@ bool Replication::is_readable(const ShardAddress &address) const
 shard::UpdateOutcome Replication::update(const ShardAddress &address, const shard::LeaderCall &call,
 										 const shard::UpdateRequest &request)
 {
+	const std::shared_ptr<void> admission = reservations_.admit(address, request.operation, call.deadline);
+	if (!admission)
+		return {};
 	holds_.pass();
 	return get(address)->update(call, request);
+}
+
+bool Replication::reserve(const ShardAddress &address, const shard::LeaderCall &call,
+						  const shard::Reservation &reservation)
+{
+	if (reservation.kind == shard::Reservation::kRenew)
+		return reservations_.renew(address, reservation.commit);
+	if (reservation.kind == shard::Reservation::kRelease) {
+		reservations_.release(address, reservation.commit);
+		return true;
+	}
+	if (!reservations_.take(address, reservation, call.deadline))
+		return false;
+	try {
+		read_confirmed(address, call, [] {});
+	} catch (const model::Error &) {
+		reservations_.release(address, reservation.commit);
+		throw;
+	}
+	return true;
 }
 
 void Replication::read_confirmed(const ShardAddress &address, const shard::LeaderCall &call,

@@ -10,6 +10,7 @@
 
 #include "replication/database_watch.h"
 #include "replication/proposals.h"
+#include "replication/reservations.h"
 #include "replication/transfer_meter.h"
 #include "replication/update_holds.h"
 
@@ -62,6 +63,8 @@ public:
 	bool is_readable(const shard::ShardAddress &address) const override;
 	shard::UpdateOutcome update(const shard::ShardAddress &address, const shard::LeaderCall &call,
 								const shard::UpdateRequest &request) override;
+	bool reserve(const shard::ShardAddress &address, const shard::LeaderCall &call,
+				 const shard::Reservation &reservation) override;
 	void read_confirmed(const shard::ShardAddress &address, const shard::LeaderCall &call,
 						const std::function<void()> &read) override;
 	void replace_rows(const shard::ShardAddress &address, const shard::LeaderCall &call,
@@ -90,6 +93,7 @@ private:
 	Proposals proposals_;
 	DatabaseWatch database_;
 	UpdateHolds holds_;
+	Reservations reservations_;
 	std::atomic<bool> has_replicated_ = false; /* until then nobody could stand in, so nothing is probed */
 
 	std::mutex changing_;      /* keeps the placements of each driver in order */

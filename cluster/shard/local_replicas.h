@@ -50,6 +50,16 @@ struct LeaderCall {
 	SenderMark mark{};
 };
 
+/* What a COMMIT from SQL asks of a leader. replication/reservations.h has the rules. */
+struct Reservation {
+	enum Kind : uint8_t { kTake, kRenew, kRelease };
+
+	Kind kind = kTake;
+	uint64_t commit = 0;
+	std::vector<model::PointId> ids{};
+	bool is_serial = false; /* it also excludes all others that are serial */
+};
+
 /* The replica does not lead, or no longer. Read the placement again, and repeat the request. */
 class NotLeader : public model::Error {
 public:
@@ -79,6 +89,10 @@ public:
 	/* Returns when every in-sync replica has committed the update. The outcome has no number if the
 	 * update did not begin before the deadline. Throws NotLeader and Rerouted; all other errors are final. */
 	virtual UpdateOutcome update(const ShardAddress &shard, const LeaderCall &call, const UpdateRequest &request) = 0;
+
+	/* After a kTake, every in-sync replica has the last updates of the points. False if the deadline came first, or if
+	 * the reservation to renew is lost. Throws as update() does. */
+	virtual bool reserve(const ShardAddress &shard, const LeaderCall &call, const Reservation &reservation) = 0;
 
 	/* A linearizable read. Calls `read`, which reads the local table. Returns when every in-sync
 	 * replica has all that it saw, and has confirmed that this one leads. Throws as update() does. */

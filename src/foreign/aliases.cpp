@@ -162,9 +162,9 @@ Oid view_of_collection(const RemoteTable &table)
 	return has_views ? view_named(table, resolve(table)->collection) : InvalidOid;
 }
 
-void hold_to_collection(const RemoteTable &table)
+uint64 hold_to_collection(const RemoteTable &table)
 {
-	identity_to_compare(table);
+	return identity_to_compare(table);
 }
 
 char *rows_path(const RemoteTable &table)

@@ -17,8 +17,8 @@ bool is_same_collection(const RemoteTable &a, const RemoteTable &b);
 /* The collection's view in this database. InvalidOid if it has none, or if the server is not kOwnServer. */
 Oid view_of_collection(const RemoteTable &table);
 
-/* Before several requests that must all reach one collection. */
-void hold_to_collection(const RemoteTable &table);
+/* Before several requests that must all reach one collection. Returns its identity. */
+uint64 hold_to_collection(const RemoteTable &table);
 
 /* The route of the collection's rows. Its query string has begun. */
 char *rows_path(const RemoteTable &table);

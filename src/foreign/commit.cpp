@@ -8,14 +8,21 @@
 #include "foreign/commit.h"
 
 extern "C" {
+#include "access/xact.h"
+#include "commands/tablecmds.h"
 #include "storage/predicate.h"
 }
 
 #include "foreign/aliases.h"
 #include "foreign/client.h"
+#include "foreign/description.h"
+#include "foreign/first_reads.h"
 #include "foreign/own_tables.h"
 #include "foreign/remote_read.h"
+#include "foreign/reservations.h"
 #include "foreign/row_locks.h"
+#include "foreign/serial_reads.h"
+#include "foreign/snapshot_reads.h"
 #include "pg/arena.h"
 
 namespace vecext::foreign {
@@ -66,28 +73,31 @@ public:
 	}
 
 private:
-	/* A point gets one write. The oldest version that the transaction has relied on guards it. */
+	/* A point gets one write. The version that the transaction has relied on guards it. */
 	void add(const PointHistory &point)
 	{
-		const StoredVersion *locked = locked_version(point.last_target->remote, point.name);
-		if (point.first == point.last && !locked)
+		const WriteTarget &target = *point.last_target;
+		const StoredVersion *locked = locked_version(target.remote, point.name);
+		const FirstRead seen = first_read_of(target.remote, point.name);
+		const StoredVersion *relied_on = seen.stored ? seen.stored : locked;
+		if (point.first == point.last && !relied_on && !seen.was_absent)
 			return sent_.push_back({point.first_target, point.first});
 		const PendingRow first = pending_row_at(point.first);
 		PointState state = final_state_of(point);
 		const WriteForm &began = first.target->form;
-		StoredVersion read = {point.name, first.version, first.stamp};
-		if (locked && (!began.is_guarded() || locked->version < read.version))
-			read = *locked;
-		if (locked || began.is_guarded()) {
+		const StoredVersion written = {point.name, first.version, first.stamp}, read = relied_on ? *relied_on : written;
+		if (relied_on || began.is_guarded()) {
+			if (seen.was_absent || (began.is_guarded() && written != read))
+				refuse_changed_point(target.remote, point.name.id);
 			const bool replaces = state.kind == rows::Write::kInsert;
 			state.kind = replaces ? rows::Write::kUpdate : state.kind;
-			return append(*point.last_target, state, read, replaces);
+			return append(target, state, read, replaces);
 		}
 		if (state.kind == rows::Write::kDelete)
 			return in_doubt_.push_back(&point);
-		if (began.kind == rows::Write::kInsertNew)
-			state.kind = began.kind;
-		append(*point.last_target, state, read);
+		if (began.kind == rows::Write::kInsertNew || (seen.was_absent && knows_new_reads(target.table, target.user)))
+			state.kind = rows::Write::kInsertNew;
+		append(target, state, read);
 	}
 
 	void append(const WriteTarget &model, const PointState &state, const StoredVersion &read, bool replaces = false)
@@ -122,7 +132,8 @@ private:
 			for (const PointHistory *point : std::ranges::equal_range(points, found.point.id, {}, id_of)) {
 				if (point->name != found.point)
 					continue;
-				if (point->first_target->form.kind == rows::Write::kInsertNew)
+				if (point->first_target->form.kind == rows::Write::kInsertNew ||
+					first_read_of(target.remote, point->name).was_absent)
 					ereport(ERROR,
 							(errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 							 errmsg("point %s was inserted by another transaction too", text_of_id(found.point.id)),
@@ -156,31 +167,52 @@ constexpr int kBatchRows = 4096;
 
 bool has_sent; /* in this COMMIT */
 
-/* Calls send(target, message, is_only). Without `merged`, it takes the whole log. */
-template <class Send> void for_each_batch(std::optional<std::span<const SentRow>> merged, const Send &send)
+/* Unset stands for the whole log. */
+using SentRows = std::optional<std::span<const SentRow>>;
+
+template <class Visit> void for_each_sent_row(SentRows sent, const Visit &visit)
+{
+	int64 place = 0;
+	for (size_t i = 0; sent ? i < sent->size() : place < end_of_pending_rows(); i++) {
+		const PendingRow row = pending_row_at(sent ? (*sent)[i].place : place);
+		visit(row);
+		pfree(const_cast<char *>(row.bytes.data()));
+		place = row.next;
+	}
+}
+
+/* Calls send(target, message). */
+template <class Send> void for_each_batch(SentRows sent, const Send &send)
 {
 	const Message batch;
 	const WriteTarget *target = nullptr;
 	int rows = 0;
-	bool is_only = true;
-	int64 place = 0;
-	for (size_t i = 0; merged ? i < merged->size() : place < end_of_pending_rows(); i++) {
-		const PendingRow row = pending_row_at(merged ? (*merged)[i].place : place);
+	for_each_sent_row(sent, [&](const PendingRow &row) {
 		if (target != row.target || rows == kBatchRows || batch.bytes().size() + row.bytes.size() > kBatchBytes) {
 			if (target)
-				send(*target, batch.bytes(), is_only = false);
+				send(*target, batch.bytes());
 			target = row.target;
 			rows = 0;
 			resetStringInfo(batch.text);
 			batch.append(target->head);
 		}
 		batch.append(row.bytes);
-		pfree(const_cast<char *>(row.bytes.data()));
 		rows++;
-		place = row.next;
-	}
+	});
 	if (target)
-		send(*target, batch.bytes(), is_only);
+		send(*target, batch.bytes());
+}
+
+/* `send` returns the reply of a request that takes effect, or nothing if it has sent none. */
+template <class Send> bool send_for_good(const Send &send)
+{
+	const bool had_sent = std::exchange(has_sent, true);
+	const std::optional<Reply> reply = send();
+	if (reply && reply->sqlstate != 0) {
+		has_sent = had_sent || reply->is_in_doubt;
+		raise_failure({has_sent ? ERRCODE_T_R_STATEMENT_COMPLETION_UNKNOWN : reply->sqlstate, reply->body, false});
+	}
+	return reply.has_value();
 }
 
 enum class SendPass : uint8_t { kOnly, kDryRun, kChecked };
@@ -190,18 +222,22 @@ void send_batch(const WriteTarget &target, std::string_view batch, SendPass pass
 	const bool is_dry_run = pass == SendPass::kDryRun;
 	MemoryContext memory = AllocSetContextCreate(CurrentMemoryContext, "vecext_fdw batch", ALLOCSET_SMALL_SIZES);
 	MemoryContext before = MemoryContextSwitchTo(memory);
-	const bool had_sent = has_sent;
-	has_sent = !is_dry_run;
-	const char *path = psprintf("%s%s%s", rows_path(target.remote), target.form.replaces ? "&replace=true" : "",
+	/* Once a part is written, the rest is sent even without its reservation. */
+	if (const Reply lost = keep_reservations(); lost.sqlstate != 0 && !has_sent)
+		raise_failure(lost);
+	const char *path = psprintf("%s%s%s%s", rows_path(target.remote), commit_parameter(target.remote),
+								target.form.replaces ? "&replace=true" : "",
 								is_dry_run                   ? "&dry_run=true"
 								: pass == SendPass::kChecked ? "&checked=true"
 															 : "");
-	const Reply reply =
-		try_request(target.remote.endpoint, {.method = "PUT", .path = path, .body = batch, .changes = !is_dry_run});
-	if (reply.sqlstate != 0) {
-		has_sent = had_sent || reply.is_in_doubt;
-		raise_failure({has_sent ? ERRCODE_T_R_STATEMENT_COMPLETION_UNKNOWN : reply.sqlstate, reply.body, false});
-	}
+	const auto send = [&] {
+		return try_request(target.remote.endpoint,
+						   {.method = "PUT", .path = path, .body = batch, .changes = !is_dry_run});
+	};
+	if (!is_dry_run && hold_on(target.remote) != Hold::kTransaction)
+		send_for_good(send);
+	else if (const Reply reply = send(); reply.sqlstate != 0)
+		raise_failure({reply.sqlstate, reply.body, false});
 	MemoryContextSwitchTo(before);
 	MemoryContextDelete(memory);
 }
@@ -219,13 +255,106 @@ void check_other_keys()
 	if (std::ranges::none_of(targets, has_other_key))
 		return;
 	const WriteTarget *checked = nullptr;
-	for (int64 place = 0; place < end_of_pending_rows();) {
-		const PendingRow row = pending_row_at(place);
+	for_each_sent_row(std::nullopt, [&](const PendingRow &row) {
 		if (std::exchange(checked, row.target) != row.target)
 			send_batch(*row.target, row.target->head, SendPass::kDryRun);
-		pfree(const_cast<char *>(row.bytes.data()));
-		place = row.next;
+	});
+}
+
+/* A transaction at the server takes its rows at once. Other batches get a dry run, so that a bad row or a conflict in
+ * the last one does not leave the others written. */
+void send_in_two_passes(SentRows sent)
+{
+	for_each_batch(sent, [](const WriteTarget &target, std::string_view batch) {
+		hold_to_collection(target.remote);
+		send_batch(target, batch, hold_on(target.remote) == Hold::kTransaction ? SendPass::kOnly : SendPass::kDryRun);
+	});
+	for_each_batch(sent, [](const WriteTarget &target, std::string_view batch) {
+		if (hold_on(target.remote) != Hold::kTransaction)
+			send_batch(target, batch, SendPass::kChecked);
+	});
+}
+
+/* ---- reserving and checking ---- */
+
+bool has_target_with(bool (*test)(const RemoteTable &))
+{
+	return std::ranges::any_of(all_write_targets(), test, &WriteTarget::remote);
+}
+
+/* Plain inserts meet no conflict. A long series of them would only hold up other writers of its points. */
+void want_written_points(SentRows sent, bool relies_on_reads)
+{
+	const auto inserts = [](const WriteTarget *target) { return target->form.kind == rows::Write::kInsert; };
+	const bool is_load = !relies_on_reads && end_of_pending_rows() > static_cast<int64>(kBatchBytes) &&
+						 std::ranges::all_of(all_write_targets(), inserts);
+	for_each_sent_row(sent, [&](const PendingRow &row) {
+		if (is_load)
+			return want_load(row.target->remote);
+		want_point(row.target->remote, row.id, row.key);
+		if (IsolationIsSerializable())
+			want_turn(row.target->remote);
+	});
+}
+
+void check_snapshot_of_writes(SentRows sent)
+{
+	ArenaVector<IdBytes> ids;
+	ids.init(pg::context_arena(CurrentMemoryContext), 0);
+	const WriteTarget *target = nullptr;
+	const auto check = [&] {
+		require_reservations();
+		if (target)
+			check_snapshot_reads(target->remote, target->form.key_column, sorted_once(ids));
+		ids.clear();
+	};
+	for_each_sent_row(sent, [&](const PendingRow &row) {
+		if (target != row.target || std::ssize(ids) == kBatchRows)
+			check();
+		target = row.target;
+		ids.push_back(row.id);
+	});
+	check();
+}
+
+SentRows merged_rows()
+{
+	const std::span<const PointHistory> points =
+		point_histories(has_row_locks() || may_insert_changed_points() || has_target_with(has_first_reads));
+	if (points.empty())
+		return std::nullopt;
+	check_other_keys();
+	return WriteMerger().merge(points);
+}
+
+/* The locks come first, because the index of written points must not see the merged rows. */
+void reserve_check_and_send()
+{
+	const bool has_snapshot = has_target_with(has_snapshot_reads);
+	const bool relies_on_reads = want_unwritten_locks() || has_snapshot || serial_scans() > 0;
+	const SentRows sent = merged_rows();
+	int batches = 0;
+	for_each_batch(sent, [&](const WriteTarget &, std::string_view) { batches++; });
+	if (batches > 1 || relies_on_reads) {
+		want_turns_of_reads();
+		want_written_points(sent, relies_on_reads);
+		take_reservations();
 	}
+	check_row_locks();
+	if (has_snapshot)
+		check_snapshot_of_writes(sent);
+	repeat_serial_reads();
+	/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */
+	PreCommit_on_commit_actions();
+	PreCommit_CheckForSerializationFailure();
+	if (batches > 1)
+		send_in_two_passes(sent);
+	else
+		for_each_batch(sent, [](const WriteTarget &target, std::string_view batch) {
+			send_batch(target, batch, SendPass::kOnly);
+		});
+	while (send_for_good(commit_next_transaction))
+		continue;
 }
 
 void tell_what_is_written(void *)
@@ -235,8 +364,6 @@ void tell_what_is_written(void *)
 
 } /* namespace */
 
-/* The server checks a whole batch before it writes. Several batches get a dry run, so that a bad row or a conflict in
- * the last one does not leave the others written. */
 void send_pending_rows()
 {
 	has_sent = false;
@@ -244,23 +371,18 @@ void send_pending_rows()
 	error_context_stack = &context;
 	for (const WriteTarget *target : all_write_targets())
 		refuse_own_locks(target->remote);
-	std::optional<std::span<const SentRow>> merged;
-	if (const std::span<const PointHistory> points = point_histories(has_row_locks() || may_insert_changed_points());
-		!points.empty()) {
-		check_other_keys();
-		merged = WriteMerger().merge(points);
+	refuse_serial_snapshot_reads();
+	MemoryContext memory = CurrentMemoryContext;
+	PG_TRY();
+	{
+		reserve_check_and_send();
 	}
-	/* PostgreSQL would check after the rows are sent, and its 40001 would invite a second try. */
-	PreCommit_CheckForSerializationFailure();
-	for_each_batch(merged, [](const WriteTarget &target, std::string_view batch, bool is_only) {
-		if (!is_only)
-			hold_to_collection(target.remote);
-		send_batch(target, batch, is_only ? SendPass::kOnly : SendPass::kDryRun);
-	});
-	if (!has_sent)
-		for_each_batch(merged, [](const WriteTarget &target, std::string_view batch, bool) {
-			send_batch(target, batch, SendPass::kChecked);
-		});
+	PG_FINALLY();
+	{
+		MemoryContextSwitchTo(memory);
+		release_reservations();
+	}
+	PG_END_TRY();
 	error_context_stack = context.previous;
 }
 

@@ -3,6 +3,9 @@
  *
  * If no read has followed a write, they go in their order. Otherwise the writes of each point are first merged, since
  * a second change would no longer find the version that the first has read.
+ *
+ * A server keeps one request whole. A COMMIT that needs more, or relies on points that it does not write, first takes
+ * the reservations of reservations.h. It checks all while it holds them, and only then writes.
  */
 #pragma once
 

@@ -6,6 +6,7 @@
 #include "foreign/modify.h"
 
 extern "C" {
+#include "access/xact.h"
 #include "catalog/namespace.h"
 #include "catalog/pg_type.h"
 #include "executor/functions.h"
@@ -21,8 +22,11 @@ extern "C" {
 #include "utils/plancache.h"
 }
 
+#include "foreign/first_reads.h"
 #include "foreign/options.h"
 #include "foreign/pending_writes.h"
+#include "foreign/snapshot_reads.h"
+#include "foreign/transaction.h"
 #include "foreign/view_plans.h"
 
 namespace vecext::foreign {
@@ -43,6 +47,8 @@ VECEXT_FUNCTION(vecext_fdw_read_locally)
 				 errmsg("cannot read collection \"%s\" by a plan that was made before this transaction wrote to it",
 						get_rel_name(PG_GETARG_OID(0))),
 				 errhint("Read it from the schema %s, or write the function in PL/pgSQL.", kRemoteSchema)));
+	if (!PG_ARGISNULL(0))
+		note_snapshot_read(PG_GETARG_OID(0));
 	PG_RETURN_BOOL(true);
 }
 
@@ -182,8 +188,10 @@ void choose_source(Query *view, ViewChoices *choices)
 	if (!obstacle)
 		return;
 	const Oid table = rt_fetch(only_source(view), view->rtable)->relid;
-	if (has_pending_writes(table, InvalidCommandId))
+	if (has_pending_writes(table, InvalidCommandId) || (IsolationIsSerializable() && remembers_reads())) {
+		follow_transaction();
 		return note_plan(table, PlanSource::kWrapperForWrites);
+	}
 	if (ActiveSnapshotSet() && !castNode(Const, evaluate_expr(obstacle, TEXTOID, -1, InvalidOid))->constisnull) {
 		choices->has_obstacle = true;
 		return;

@@ -74,6 +74,11 @@ constexpr char kByTables[] = "its view or table", kByWrapper[] = "a foreign tabl
 
 } /* namespace */
 
+List *own_tables_of(const RemoteTable &table)
+{
+	return own_view_of(table).tables;
+}
+
 void refuse_tables_behind_pending_rows(const QueryDesc *query)
 {
 	if (end_of_pending_rows() == 0 || !query->snapshot)

@@ -3,7 +3,7 @@
  * the tables of this database.
  *
  * That can happen only with the server kOwnServer. Rows of the wrapper wait in the session until COMMIT, and vecextd
- * sees the tables' rows only after it. The functions raise 0A000.
+ * sees the tables' rows only after it. The refusals raise 0A000.
  */
 #pragma once
 
@@ -14,6 +14,9 @@ extern "C" {
 }
 
 namespace vecext::foreign {
+
+/* The Oids of the tables below the collection's view in this database. */
+List *own_tables_of(const RemoteTable &table);
 
 /* Before the executor starts: a single node's tables would not show the pending rows. */
 void refuse_tables_behind_pending_rows(const QueryDesc *query);

@@ -343,6 +343,11 @@ WrittenPoints::WrittenPoints(const RemoteTable &table, CommandId command)
 		index_new_rows();
 }
 
+bool WrittenPoints::contains(const PointName &point) const
+{
+	return collection_ && find_point(*collection_, point, command_);
+}
+
 std::optional<PointState> WrittenPoints::state_of(const PointName &point) const
 {
 	const WrittenPoint *written = collection_ ? find_point(*collection_, point, command_) : nullptr;

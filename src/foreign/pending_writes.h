@@ -89,6 +89,7 @@ public:
 	WrittenPoints(const RemoteTable &table, CommandId command);
 
 	bool is_empty() const { return collection_ == nullptr; }
+	bool contains(const PointName &point) const;
 	std::optional<PointState> state_of(const PointName &point) const;
 
 	/* By ascending id, in the current memory context. With `among`, the time depends only on its length. */

@@ -14,8 +14,10 @@ extern "C" {
 #include "foreign/aliases.h"
 #include "foreign/client.h"
 #include "foreign/collations.h"
+#include "foreign/serial_reads.h"
 #include "hnsw/pages/options.h"
 #include "inverted/pages/options.h"
+#include "pg/arena.h"
 
 namespace vecext::foreign {
 
@@ -174,6 +176,9 @@ void RemoteRead::fetch(rows::Read kind)
 		path_ = MemoryContextStrdup(memory_, path_of_read(request_.table));
 		reply = try_request(request_.table.endpoint, {"POST", path_, message_.bytes()});
 	}
+	if (reply.sqlstate == 0 && request_.serial)
+		note_answer(request_.serial, {"POST", path_, message_.bytes()},
+					kind == rows::Read::kGroups ? request_.additions.count : request_.columns->count(), reply.body);
 	MemoryContextSwitchTo(before);
 	if (reply.sqlstate != 0 && request_.needs.is_new && reply.body.ends_with(rows::kUnknownVersion)) {
 		if (kind == rows::Read::kTextCounts)
@@ -328,6 +333,16 @@ bool StoredVersions::next(StoredVersion *found)
 			  version_in(row.field(0).value_or("")),
 			  row.stamp};
 	return true;
+}
+
+std::span<const StoredVersion> StoredVersions::sorted()
+{
+	ArenaVector<StoredVersion> all;
+	all.init(pg::context_arena(CurrentMemoryContext), 0);
+	for (StoredVersion found{}; next(&found);)
+		all.push_back(found);
+	std::ranges::sort(all, {}, &StoredVersion::rank);
+	return {all.begin(), all.end()};
 }
 
 uint64 version_in(std::string_view bytes)

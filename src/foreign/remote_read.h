@@ -13,6 +13,8 @@
 
 namespace vecext::foreign {
 
+struct SerialTable;
+
 /* Parts of a message in vecext/row_format.h. */
 struct SentTrees {
 	int count = 0, value_count = 0;
@@ -53,6 +55,7 @@ struct ReadRequest {
 	rows::Direction direction{};
 	bool sorted_above = false; /* a node above puts late rows in their places (search/plan/late_rows.h) */
 	ReadCounters *counters = nullptr;
+	const SerialTable *serial = nullptr; /* then serial_reads.h notes the answers */
 
 	static constexpr uint64 kUsualLimit = 256;
 };
@@ -105,6 +108,10 @@ private:
 struct StoredVersion {
 	PointName point;
 	uint64 version, stamp;
+
+	bool operator==(const StoredVersion &) const = default;
+	const IdBytes &id() const { return point.id; }
+	std::pair<IdBytes, uint64> rank() const { return {point.id, version}; }
 };
 
 /* The points that have these ids, under any shard key. `key_column` is empty for none. */
@@ -112,6 +119,9 @@ class StoredVersions {
 public:
 	StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids);
 	bool next(StoredVersion *found);
+
+	/* All that are left, by their rank(), in the current memory context. */
+	std::span<const StoredVersion> sorted();
 
 private:
 	ReadColumns columns_;

@@ -9,6 +9,8 @@ extern "C" {
 }
 
 #include "foreign/aliases.h"
+#include "foreign/pending_writes.h"
+#include "foreign/reservations.h"
 #include "foreign/transaction.h"
 #include "pg/arena.h"
 
@@ -18,6 +20,7 @@ namespace {
 
 struct RowLock {
 	StoredVersion seen; /* it begins with the key */
+	Datum shard_key;    /* a bytea, or 0 */
 	SubTransactionId subtransaction;
 	bool is_confirmed;
 };
@@ -44,7 +47,7 @@ void check_locks_of(const LockedTable &table)
 	for (const RowLock *lock : table.in_order)
 		ids.push_back(lock->seen.point.id);
 	StoredVersions stored(table.remote, table.key_column, sorted_once(ids));
-	for (StoredVersion now{}; stored.next(&now);)
+	for (StoredVersion now{}; stored.next(&now); require_reservations())
 		if (auto *lock = static_cast<RowLock *>(hash_search(table.points, &now.point, HASH_FIND, nullptr)))
 			lock->is_confirmed = lock->seen.version == now.version && lock->seen.stamp == now.stamp;
 	for (const RowLock *lock : table.in_order)
@@ -82,15 +85,17 @@ LockedTable *locked_table(Oid table, Oid user, std::string_view key_column)
 	return locked_tables = added;
 }
 
-void lock_row(LockedTable *table, const StoredVersion &seen)
+void lock_row(LockedTable *table, const StoredVersion &seen, rows::Field key)
 {
+	if (hash_search(table->points, &seen.point, HASH_FIND, nullptr))
+		return;
+	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
+	const Datum shard_key = key ? bytea_of(*key) : 0;
+	MemoryContextSwitchTo(before);
 	if (table->in_order.size() == table->in_order.capacity()) /* it may fail, so it comes first */
 		table->in_order.reserve(2 * table->in_order.size() + 16);
-	bool is_known = false;
-	auto *lock = static_cast<RowLock *>(hash_search(table->points, &seen.point, HASH_ENTER, &is_known));
-	if (is_known)
-		return;
-	*lock = {seen, GetCurrentSubTransactionId(), false};
+	auto *lock = static_cast<RowLock *>(hash_search(table->points, &seen.point, HASH_ENTER, nullptr));
+	*lock = {seen, shard_key, GetCurrentSubTransactionId(), false};
 	table->in_order.push_back(lock);
 }
 
@@ -108,6 +113,22 @@ const StoredVersion *locked_version(const RemoteTable &table, const PointName &p
 			oldest = &lock->seen;
 	}
 	return oldest;
+}
+
+bool want_unwritten_locks()
+{
+	bool has_any = false;
+	for (const LockedTable *table = locked_tables; table; table = table->next) {
+		const WrittenPoints written(table->remote, InvalidCommandId);
+		for (const RowLock *lock : table->in_order) {
+			if (written.contains(lock->seen.point))
+				continue;
+			want_point(table->remote, lock->seen.point.id,
+					   lock->shard_key ? rows::Field(bytes_of(lock->shard_key)) : std::nullopt);
+			has_any = true;
+		}
+	}
+	return has_any;
 }
 
 void check_row_locks()

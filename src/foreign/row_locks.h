@@ -15,14 +15,17 @@ struct LockedTable;
 LockedTable *locked_table(Oid table, Oid user, std::string_view key_column);
 
 /* The first version of a point counts. */
-void lock_row(LockedTable *table, const StoredVersion &seen);
+void lock_row(LockedTable *table, const StoredVersion &seen, rows::Field key);
 
 bool has_row_locks();
 
 /* The oldest version in which the point was locked, under any name of the table's collection. Null for none. */
 const StoredVersion *locked_version(const RemoteTable &table, const PointName &point);
 
-/* ---- for transaction.h ---- */
+/* ---- for commit.h and transaction.h ---- */
+
+/* Names to reservations.h the locked points that no write guards. False if there are none. */
+bool want_unwritten_locks();
 
 /* Raises 40001 unless all locked points are as they were seen. */
 void check_row_locks();

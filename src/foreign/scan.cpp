@@ -7,6 +7,7 @@
 
 extern "C" {
 #include "access/table.h"
+#include "access/xact.h"
 #include "nodes/makefuncs.h"
 #include "optimizer/optimizer.h"
 #include "utils/array.h"
@@ -14,10 +15,13 @@ extern "C" {
 }
 
 #include "candidates/source.h"
+#include "foreign/first_reads.h"
 #include "foreign/groups.h"
 #include "foreign/own_rows.h"
 #include "foreign/own_tables.h"
 #include "foreign/row_locks.h"
+#include "foreign/serial_reads.h"
+#include "foreign/snapshot_reads.h"
 
 namespace vecext::foreign {
 
@@ -71,7 +75,9 @@ public:
 													  list_copy_tail(outputs(), plan_.keys), &columns_);
 		else
 			decoders_ = candidates::create<ColumnDecoders>(shape_, used_columns(), &columns_);
-		if (plan_.locks_rows) {
+		if (!is_only_explained && remembers_reads())
+			follow_isolation_level();
+		if (plan_.locks_rows || (reads_ && !groups_)) {
 			version_place_ = columns_.add("version", "bigint");
 			key_place_ = key_ ? columns_.add(TupleDescAttr(shape_, key_ - 1)) : -1;
 		}
@@ -186,6 +192,42 @@ private:
 		return used;
 	}
 
+	std::string_view key_column() const { return key_ ? column_name(TupleDescAttr(shape_, key_ - 1)) : ""; }
+
+	/* ---- REPEATABLE READ and SERIALIZABLE ---- */
+
+	/* A repeated search may find other points although nothing has changed. So its rows count as locked instead. */
+	void follow_isolation_level()
+	{
+		reads_ = read_table(plan_.table, plan_.user, key_column());
+		is_target_ = ExecRelationIsTargetRelation(node_->ss.ps.state, scan_->scan.scanrelid);
+		if (IsolationIsSerializable() && plan_.kind == rows::Read::kNearest)
+			plan_.locks_rows = true;
+		else if (IsolationIsSerializable())
+			serial_ = serial_table(plan_.table, plan_.user);
+	}
+
+	void remember_ids(std::span<const IdBytes> ids) const
+	{
+		if (!is_target_ && !plan_.locks_rows)
+			return note_named_ids(reads_, ids);
+		check_snapshot_reads(table_, key_column(), ids);
+		confirm_named_ids(reads_, ids);
+	}
+
+	/* A pending insert has no version. An updated or deleted row carries its own. */
+	void remember_row(const RemoteRow &row) const
+	{
+		const rows::Field version = row.field(version_place_), key = key_ ? row.field(key_place_) : std::nullopt;
+		if (!version)
+			return;
+		const StoredVersion seen = {{row.name.id, key}, version_in(*version), row.stamp};
+		if (locks_)
+			lock_row(locks_, seen, key);
+		if (reads_ && !is_target_)
+			note_read(reads_, seen);
+	}
+
 	/* ---- a pass over the collection, from a start or a rescan to the next ---- */
 
 	NullableDatum value_of(const void *expression) const
@@ -246,7 +288,8 @@ private:
 							   .needs = plan_.needs,
 							   .direction = plan_.direction,
 							   .sorted_above = plan_.sorted_above,
-							   .counters = &counters_};
+							   .counters = &counters_,
+							   .serial = serial_};
 		add_trees(&request);
 		request.additions.count = groups_ ? groups_->fields() : 0;
 		if (plan_.kind == rows::Read::kFirst && request.limit == rows::kMaxLimit) {
@@ -279,11 +322,13 @@ private:
 	{
 		MemoryContext before = MemoryContextSwitchTo(memory_);
 		ReadRequest request = new_request();
+		if (reads_ && request.ids)
+			remember_ids(*request.ids);
 		if (const WrittenPoints written(table_, node_->ss.ps.state->es_snapshot->curcid); !written.is_empty())
 			own_ = candidates::create<OwnRows>(written, own_row_test(), &request);
 		read_ = candidates::create<RemoteRead>(request);
 		if (plan_.locks_rows)
-			locks_ = locked_table(plan_.table, plan_.user, key_ ? column_name(TupleDescAttr(shape_, key_ - 1)) : "");
+			locks_ = locked_table(plan_.table, plan_.user, key_column());
 		if (groups_) {
 			groups_->begin();
 			for (RemoteRow row{}; next_row(&row);)
@@ -294,7 +339,6 @@ private:
 
 	bool next_row(RemoteRow *row) { return own_ ? own_->next(*read_, row) : read_->next(row); }
 
-	/* A pending insert has no version, and needs no lock. */
 	TupleTableSlot *store(const RemoteRow &row, TupleTableSlot *slot) const
 	{
 		decoders_->decode(row.values, slot);
@@ -302,9 +346,8 @@ private:
 			slot->tts_values[shape_->natts] = Float8GetDatum(*row.distance);
 			slot->tts_isnull[shape_->natts] = false;
 		}
-		if (const rows::Field version = locks_ ? row.field(version_place_) : std::nullopt)
-			lock_row(locks_,
-					 {{row.name.id, key_ ? row.field(key_place_) : std::nullopt}, version_in(*version), row.stamp});
+		if (version_place_ >= 0)
+			remember_row(row);
 		ItemPointerSet(&slot->tts_tid, static_cast<BlockNumber>(row.stamp), static_cast<OffsetNumber>(row.stamp >> 32));
 		return ExecStoreVirtualTuple(slot);
 	}
@@ -335,6 +378,9 @@ private:
 	ReadColumns columns_;
 	int version_place_ = -1, key_place_ = -1;
 	ReadCounters counters_{};
+	ReadTable *reads_ = nullptr;
+	const SerialTable *serial_ = nullptr;
+	bool is_target_ = false; /* of an UPDATE or a DELETE; known only with reads_ */
 
 	/* One of these two is set. */
 	const ColumnDecoders *decoders_ = nullptr;

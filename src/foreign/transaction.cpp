@@ -7,18 +7,33 @@
 
 extern "C" {
 #include "access/xact.h"
+#include "executor/execdesc.h"
 }
 
 #include "foreign/aliases.h"
 #include "foreign/commit.h"
+#include "foreign/first_reads.h"
 #include "foreign/row_locks.h"
+#include "foreign/serial_reads.h"
+#include "foreign/snapshot_reads.h"
 #include "foreign/view_plans.h"
 
 namespace vecext::foreign {
 
 namespace {
 
-/* A transaction that has changed nothing cannot have relied on its locks. */
+/* A transaction that has changed nothing cannot have relied on its locks. But its scans must agree with each other. */
+void check_reads_without_rows()
+{
+	const bool has_written = TransactionIdIsValid(GetTopTransactionIdIfAny());
+	if (has_written) {
+		refuse_serial_snapshot_reads();
+		check_row_locks();
+	}
+	if (has_written || serial_scans() > 1)
+		repeat_serial_reads();
+}
+
 void at_transaction_event(XactEvent event, void *)
 {
 	const bool has_rows = end_of_pending_rows() > 0;
@@ -26,12 +41,15 @@ void at_transaction_event(XactEvent event, void *)
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("cannot PREPARE a transaction that has written to a collection")));
 	const bool is_ahead = event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE;
-	if (is_ahead && (has_rows || TransactionIdIsValid(GetTopTransactionIdIfAny())))
-		check_row_locks();
 	if (is_ahead && has_rows)
 		send_pending_rows();
+	else if (is_ahead)
+		check_reads_without_rows();
 	end_pending_writes(!is_ahead);
 	end_row_locks();
+	end_first_reads();
+	end_snapshot_reads();
+	end_serial_reads(!is_ahead);
 	forget_aliases(event == XACT_EVENT_ABORT);
 	renew_all_plans(PlanSource::kWrapperForWrites);
 }
@@ -55,6 +73,17 @@ void follow_transaction()
 	RegisterXactCallback(at_transaction_event, nullptr);
 	RegisterSubXactCallback(at_subtransaction_event, nullptr);
 	is_registered = true;
+}
+
+/* A cached plan is shared with later transactions, so a copy of its head is changed. */
+void keep_pending_rows_visible(QueryDesc *query)
+{
+	if (end_of_pending_rows() == 0 || !query->plannedstmt->parallelModeNeeded)
+		return;
+	PlannedStmt *alone = makeNode(PlannedStmt);
+	*alone = *query->plannedstmt;
+	alone->parallelModeNeeded = false;
+	query->plannedstmt = alone;
 }
 
 } /* namespace vecext::foreign */

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "collection/rows/writes.h"
+#include "model/commit_step.h"
 #include "fuzz_target.h"
 #include "model/error.h"
 #include "shard/sql/row_columns.h"
@@ -210,6 +211,15 @@ try {
 	require(error.kind() != model::ErrorKind::kInternal, "a refusal blames the request");
 }
 
+void try_step(const std::string &message)
+try {
+	const model::CommitStep step(message);
+	for (const model::CommitStep::Point &point : step.points)
+		collection::written_key(point.key);
+} catch (const model::Error &error) {
+	require(error.kind() != model::ErrorKind::kInternal, "a refusal blames the request");
+}
+
 } /* namespace */
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -217,6 +227,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	const std::string message(reinterpret_cast<const char *>(data), size);
 	serves_read(message);
 	try_write(message);
+	try_step(message);
 	require(serves_read(Maker{{data, size}}.read()) || size > 0, "the simplest choices make a valid read");
 	try_write(Maker{{data, size}}.write());
 	return 0;

@@ -6,7 +6,7 @@
 #include "api/rest/decode.h"
 #include "api/rest/handler.h"
 #include "api/rest/parameters.h"
-#include "model/rows.h"
+#include "model/commit_step.h"
 
 namespace vecext::api::rest {
 
@@ -71,9 +71,21 @@ model::Payload checked_payload(std::string_view jsonb)
 	}
 }
 
+/* A transaction ends even if the alias has moved. */
+Answer take_commit_step(dispatch::Dispatcher &dispatcher, const Call &call)
+{
+	const model::CommitStep step(call.request.body);
+	const std::string name = step.step == rows::Step::kReserve ? checked_name(dispatcher, call) : collection_of(call);
+	return {Answer::kBare, dispatcher.take_commit_step(name, step, update_params(call)), 200,
+			"application/octet-stream"};
+}
+
 Answer write_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 {
+	if (rows::Reader(call.request.body).number() == rows::kStepVersion)
+		return take_commit_step(dispatcher, call);
 	model::RowWrites writes(call.request.body);
+	writes.commit = query_integer(call, "commit", 1).value_or(0);
 	writes.replaces = query_flag(call, "replace", false);
 	writes.only_checks = query_flag(call, "dry_run", false);
 	writes.was_checked = query_flag(call, "checked", false);

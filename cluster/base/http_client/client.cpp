@@ -5,13 +5,13 @@
 
 #include <curl/curl.h>
 #include <fmt/core.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cctype>
 #include <exception>
 
 #include "model/text.h"
+#include "vecext/system_authorities.h"
 
 namespace vecext::http_client {
 
@@ -130,17 +130,12 @@ void set_callbacks(Exchange *exchange)
 	curl_easy_setopt(handle, CURLOPT_NOPROGRESS, 0L);
 }
 
-/* A bundled libcurl expects Debian's file of authorities, which other systems have elsewhere. */
 void find_system_authorities(CURL *handle)
 {
 	const char *built_in = nullptr;
-	if (curl_easy_getinfo(handle, CURLINFO_CAINFO, &built_in) != CURLE_OK || !built_in || access(built_in, F_OK) == 0)
-		return;
-	for (const char *file : {"/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"})
-		if (access(file, R_OK) == 0) {
-			curl_easy_setopt(handle, CURLOPT_CAINFO, file);
-			return;
-		}
+	curl_easy_getinfo(handle, CURLINFO_CAINFO, &built_in);
+	if (const char *file = substitute_authorities(built_in))
+		curl_easy_setopt(handle, CURLOPT_CAINFO, file);
 }
 
 void set_connection(CURL *handle, const Certificates &certificates)

@@ -11,6 +11,7 @@
 #include "postgres/own_names.h"
 #include "postgres/sql_text.h"
 #include "shard/sql/row_columns.h"
+#include "shard/sql/row_versions.h"
 #include "shard/sql/vector_sql.h"
 
 namespace vecext::collection {
@@ -24,7 +25,7 @@ std::string schema_of_extension()
 													  : "NULL::text";
 }
 
-/* The version is that of the shard's next operation, so no later update has a lower one. */
+/* shard/sql/row_versions.h explains the version. */
 constexpr char kWriteFunction[] = R"sql(
 DECLARE
 	target integer;
@@ -43,7 +44,7 @@ BEGIN
 	END IF;
 	target := {shard};
 	IF TG_OP <> 'DELETE' THEN
-		SELECT s.operation + 1, EXISTS (SELECT FROM qdrant_storage.settings WHERE name = 'write_lock') INTO next_version, is_locked
+		SELECT {clock}, EXISTS (SELECT FROM qdrant_storage.settings WHERE name = 'write_lock') INTO next_version, is_locked
 		FROM qdrant_storage.shards s WHERE s.collection = {number} AND s.shard = target;
 		IF NOT FOUND THEN
 			RAISE serialization_failure USING MESSAGE = 'the collection is newer than the transaction''s snapshot';
@@ -128,7 +129,7 @@ std::string write_function_text(const StoredCollection &collection)
 	using fmt::arg;
 	const shard::ShardSchema schema = schema_of(collection);
 	std::string columns = "payload", values = "NEW.payload", old_values = "OLD.payload", preparations, branches;
-	std::string assignments = "version = greatest(t.version, next_version), payload = NEW.payload";
+	std::string assignments = shard::raise_version_sql("next_version") + ", payload = NEW.payload";
 	for (const shard::TableColumn &column : shard::table_columns(schema, false)) {
 		if (!column.vector)
 			continue;
@@ -155,7 +156,8 @@ std::string write_function_text(const StoredCollection &collection)
 								  : fmt::format("%1$s.point_ring(NEW.id, {}, '{{{}}}'::integer[])",
 												static_cast<int>(collection.ring), fmt::join(shards, ","));
 	return fmt::format(fmt::runtime(kWriteFunction), arg("number", collection.number), arg("shard", shard),
-					   arg("preparations", preparations), arg("branches", branches));
+					   arg("clock", shard::kClockVersion), arg("preparations", preparations),
+					   arg("branches", branches));
 }
 
 } /* namespace */
@@ -197,13 +199,14 @@ std::string writable_views_query()
 		   "NULL";
 }
 
-/* The extension may have moved to another schema. */
+/* The extension may have moved to another schema. Triggers from before 0.5.0 repeat versions. */
 std::string unwritable_views_query()
 {
 	return fmt::format(R"(
 SELECT number FROM qdrant_storage.collections, to_regclass(format('qdrant.%I', view_name)) AS own, (SELECT {}) AS extension (home)
 WHERE own IS NOT NULL AND NOT EXISTS (SELECT FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid
-	WHERE tgrelid = own AND proname = 'write_c' || number AND strpos(prosrc, 'OPERATOR(' || home || '.=)') > 0))",
+	WHERE tgrelid = own AND proname = 'write_c' || number AND strpos(prosrc, 'OPERATOR(' || home || '.=)') > 0
+		AND strpos(prosrc, 'clock_timestamp()') > 0))",
 					   schema_of_extension());
 }
 

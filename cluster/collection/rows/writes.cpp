@@ -73,16 +73,6 @@ model::Point written_point(const WrittenColumns &columns, const WrittenRow &row)
 	return point;
 }
 
-std::optional<model::ShardKeySelector> written_key(const rows::Field &bytes)
-{
-	if (!bytes)
-		return std::nullopt;
-	if (const auto key = shard::key_of_jsonb(*bytes))
-		return model::ShardKeySelector{{*key}, std::nullopt};
-	throw model::wrong_input("A shard key is a string or an unsigned integer, not " +
-							 model::json_bytes(bytes->substr(bytes->empty() ? 0 : 1, 100)));
-}
-
 std::shared_ptr<const model::RowGuard> guard_for(rows::Write kind, const WrittenColumns &columns,
 												 std::span<const WrittenRow *> rows)
 {
@@ -117,6 +107,16 @@ model::UpdateOperation row_operation(rows::Write kind, const WrittenColumns &col
 }
 
 } /* namespace */
+
+std::optional<model::ShardKeySelector> written_key(const rows::Field &bytes)
+{
+	if (!bytes)
+		return std::nullopt;
+	if (const auto key = shard::key_of_jsonb(*bytes))
+		return model::ShardKeySelector{{*key}, std::nullopt};
+	throw model::wrong_input("A shard key is a string or an unsigned integer, not " +
+							 model::json_bytes(bytes->substr(bytes->empty() ? 0 : 1, 100)));
+}
 
 std::vector<model::UpdateOperation> row_operations(const shard::ShardSchema &schema, const model::RowWrites &writes,
 												   uint64_t most_points)

@@ -149,7 +149,7 @@ private:
 
 	Outcome ask_remote(PeerId peer, const LeaderCall &call)
 	{
-		const std::string_view method = request_.kind == LeaderRequest::kUpdate ? kUpdateMethod : kReadConfirmedMethod;
+		const std::string_view method = request_.kind == LeaderRequest::kRead ? kReadConfirmedMethod : kUpdateMethod;
 		const Asking asking{call.epoch, call.take_over, Patience::kWait, sender_mark(replicas_.address)};
 		const peer::PendingCall pending = replicas_.network->start_call(
 			peer, method, request_.encode(asking), {deadline_.time + request_.grace, deadline_.gone});

@@ -12,7 +12,7 @@
 namespace vecext::shard {
 
 struct LeaderRequest {
-	enum Kind : uint8_t { kUpdate, kRead };
+	enum Kind : uint8_t { kUpdate, kRead, kReservation };
 
 	Kind kind = kUpdate;
 	std::function<bool(const LeaderCall &)> run_here; /* false: it did not begin in time */

@@ -11,6 +11,7 @@
 
 #include "postgres/own_names.h"
 #include "shard/sql/point_rows.h"
+#include "shard/sql/row_versions.h"
 #include "shard/sql/shard_row.h"
 #include "shard/sql/update_selection.h"
 #include "shard/sql/vector_rows.h"
@@ -97,10 +98,10 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 	std::string arrays = ids_sql(points, parameters) + ", " + payloads_sql(points, parameters), names = "id, payload";
 	const std::string version = version_sql(target, parameters);
 	std::string columns = "id, version, payload", values = "u.id, " + version + ", coalesce(u.payload, '{}')";
-	std::string replaced = "version = " + version + ", payload = coalesce(u.payload, '{}')";
-	std::string excluded = "version = excluded.version, payload = excluded.payload";
 	NewValues next;
 	next.add_payload("coalesce(u.payload, '{}')");
+	std::string replaced = raise_version_sql(version) + ", payload = coalesce(u.payload, '{}')";
+	std::string excluded = raise_version_sql("excluded.version") + ", payload = excluded.payload";
 	for (const VectorColumn &vector : target.schema.vectors) {
 		const VectorRows rows = vector_rows(vector, points, parameters);
 		if (!rows.array.empty()) {
@@ -264,7 +265,7 @@ struct UpdateWriter {
 	void update(const std::string &set, const std::string &condition)
 	{
 		const std::string version = version_sql(target, &out.parameters);
-		out.sql = "UPDATE " + target.table + " AS t SET version = " + version + set + " WHERE " +
+		out.sql = "UPDATE " + target.table + " AS t SET " + raise_version_sql(version) + set + " WHERE " +
 				  unless_applied(target, condition, &out.parameters) + " RETURNING 0 AS added";
 	}
 
@@ -329,27 +330,28 @@ struct UpdateWriter {
 	}
 };
 
-std::optional<PointId> first_outdated(const UpdateTarget &target, const std::vector<PointId> &ids,
-									  const model::RowGuard &guard)
+std::optional<PointId> look_for_outdated(const UpdateTarget &target, const std::vector<PointId> &ids,
+										 const model::RowGuard &guard)
 {
 	Parameters parameters(target.pool.types());
-	const std::string sql = "SELECT (SELECT t.version FROM " + target.table + " AS t WHERE " + has_same_id() +
-							") FROM " + unnest_sql(parameters.add_point_ids(ids), "id") + " ORDER BY u.row";
-	const postgres::Result versions = target.pool.updates().execute(kNoDeadline, sql, parameters);
-	for (int row = 0; row < versions.rows(); row++)
-		if (versions.is_null(row, 0) != guard.are_new ||
-			(!guard.are_new && static_cast<uint64_t>(versions.integer(row, 0)) != guard.read.at(ids[row]).version))
-			return ids[row];
-	return std::nullopt;
+	const std::string sql = versions_sql(target.table, ids, RowLock::kNone, &parameters);
+	return first_outdated(ids, target.pool.updates().execute(kNoDeadline, sql, parameters), guard);
 }
 
 } /* namespace */
+
+UpdateStatement unguarded_statement(const UpdateTarget &target, const model::UpdateOperation &operation)
+{
+	UpdateStatement statement{Parameters(target.pool.types())};
+	std::visit(UpdateWriter{target, statement}, operation);
+	return statement;
+}
 
 UpdateStatement update_statement(const UpdateTarget &target, const model::UpdateOperation &operation)
 {
 	UpdateStatement statement{Parameters(target.pool.types())};
 	if (const model::RowGuard *guard = model::guard_of(operation))
-		statement.missing = first_outdated(target, model::named_ids(operation), *guard);
+		statement.missing = look_for_outdated(target, model::named_ids(operation), *guard);
 	/* A refusal is an operation too, so that a repeated request gets the same outcome. */
 	if (statement.missing)
 		UpdateWriter{target, statement}(model::DeletePoints());

@@ -19,7 +19,7 @@ struct UpdateTarget {
 	postgres::Pool &pool;
 	const std::string &table;
 	const ShardSchema &schema;
-	uint64_t version = 0; /* of the changed points */
+	uint64_t version = 0; /* that the changed points are offered; see row_versions.h */
 
 	/* Of the points that a filter selects: */
 	std::optional<model::PointId> from{}; /* lower ids are done */
@@ -41,7 +41,11 @@ struct UpdateStatement {
 	std::optional<model::PointId> resume{};  /* `from` of the next part, if there is one */
 };
 
-/* Reads the table if points must exist, or to choose a part. */
+/* For a caller that compares the guard itself, under the locks of its rows. */
+UpdateStatement unguarded_statement(const UpdateTarget &target, const model::UpdateOperation &operation);
+
+/* A guard is compared first, so nobody else may write the table.
+ * Reads the table if points must exist, or to choose a part. */
 UpdateStatement update_statement(const UpdateTarget &target, const model::UpdateOperation &operation);
 
 /* The first statement of an update's transaction. Plans are cached, and one that was made for a short table would

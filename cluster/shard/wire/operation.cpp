@@ -119,6 +119,8 @@ template <class Request> Request decode_operation_as(const pb::Operation &messag
 		request.keys = decode_list(message.keys());
 	if constexpr (requires { request.names; })
 		request.names = decode_list(message.names());
+	if constexpr (requires { request.commit; })
+		request.commit = message.commit();
 	return request;
 }
 
@@ -155,6 +157,7 @@ template <class Request> model::UpdateOperation decode_guarded(const pb::Operati
 void encode_operation(const model::UpdateOperation &operation, pb::Operation *message)
 {
 	std::visit(OperationEncoder{message}, operation);
+	message->set_commit(model::commit_of(operation));
 	if (const model::RowGuard *guard = model::guard_of(operation))
 		encode_guard(operation, *guard, message);
 }

@@ -226,6 +226,14 @@ struct AnswerDecoder {
 	}
 };
 
+Reservation decode_reservation(const pb::Reservation &message)
+{
+	if (!pb::Reservation::Kind_IsValid(message.kind()))
+		throw wire::malformed("unknown kind of reservation " + std::to_string(message.kind()));
+	return {static_cast<Reservation::Kind>(message.kind()), message.commit(), wire::decode_ids(message.ids()),
+			message.is_serial()};
+}
+
 } /* namespace */
 
 std::string encode_read_call(const Target &target, const ReadRequest &request)
@@ -269,10 +277,24 @@ std::string encode_update_call(const Target &target, const RequestId &id, const 
 	return wire::serialize(message);
 }
 
+std::string encode_reservation_call(const Target &target, const Reservation &reservation)
+{
+	pb::UpdateCall message;
+	encode_target(target, message.mutable_target());
+	pb::Reservation *own = message.mutable_reservation();
+	own->set_kind(static_cast<pb::Reservation::Kind>(reservation.kind));
+	own->set_commit(reservation.commit);
+	own->set_ids(wire::encode_ids(reservation.ids));
+	own->set_is_serial(reservation.is_serial);
+	return wire::serialize(message);
+}
+
 UpdateCall decode_update_call(std::string_view bytes)
 {
 	pb::UpdateCall message;
 	wire::parse(bytes, &message);
+	if (message.has_reservation())
+		return {decode_target(message.target()), {}, {}, {}, decode_reservation(message.reservation())};
 	model::UpdateOperation operation = wire::decode_operation(message.operation());
 	return {decode_target(message.target()), decode_request_id(message.request_id()), std::move(operation),
 			std::chrono::milliseconds(message.grace_ms())};

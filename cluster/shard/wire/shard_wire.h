@@ -48,7 +48,8 @@ struct UpdateCall {
 	Target target;
 	RequestId id;
 	model::UpdateOperation operation;
-	std::chrono::milliseconds grace; /* it must begin so long before the call's deadline */
+	std::chrono::milliseconds grace;          /* it must begin so long before the call's deadline */
+	std::optional<Reservation> reservation{}; /* then the call has no operation */
 };
 
 template <class Result> struct Reply {
@@ -65,6 +66,11 @@ Reply<ReadAnswer> decode_read_reply(std::string_view bytes, const ReadRequest &r
 std::string encode_update_call(const Target &target, const RequestId &id, const model::UpdateOperation &operation,
 							   std::chrono::milliseconds grace);
 UpdateCall decode_update_call(std::string_view bytes);
+
+/* It goes to kUpdateMethod, because a peer that lacks a method counts as down. Its reply has an operation if the
+ * leader agrees. The error of a peer before 0.5.0 ends in kUnknownReservation. */
+std::string encode_reservation_call(const Target &target, const Reservation &reservation);
+inline constexpr std::string_view kUnknownReservation = "unknown operation 0";
 
 std::string encode_update_reply(const UpdateOutcome &outcome, uint64_t points);
 Reply<UpdateOutcome> decode_update_reply(std::string_view bytes);

@@ -9,6 +9,8 @@
 #include <csignal>
 #include <string>
 
+#include "vecext/system_authorities.h"
+
 #include "pg/compat.h"
 
 namespace vecext::foreign {
@@ -70,6 +72,18 @@ void set_body(const HttpRequest &request)
 		curl_easy_setopt(session.easy, CURLOPT_READFUNCTION, on_room);
 }
 
+/* Null for libcurl's own file. Before 7.84, libcurl does not name that, but no such version is bundled. */
+const char *authorities_for(const HttpRequest &request)
+{
+	if (request.ca_file || strncasecmp(request.url, "https:", strlen("https:")) != 0)
+		return request.ca_file;
+	const char *built_in = nullptr;
+#if LIBCURL_VERSION_NUM >= 0x075400
+	curl_easy_getinfo(session.easy, CURLINFO_CAINFO, &built_in);
+#endif
+	return substitute_authorities(built_in);
+}
+
 void begin_exchange(const HttpRequest &request)
 {
 	session.outcome = {0, "libcurl cannot start", "", false};
@@ -87,7 +101,7 @@ void begin_exchange(const HttpRequest &request)
 														 {CURLOPT_CUSTOMREQUEST, request.method},
 														 {CURLOPT_PROXY, ""},
 														 {CURLOPT_UNIX_SOCKET_PATH, request.socket},
-														 {CURLOPT_CAINFO, request.ca_file},
+														 {CURLOPT_CAINFO, authorities_for(request)},
 														 {CURLOPT_SSLCERT, request.cert_file},
 														 {CURLOPT_SSLKEY, request.key_file}};
 	for (const auto &[option, text] : texts)

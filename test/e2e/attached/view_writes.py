@@ -120,7 +120,8 @@ def test_counts_stay_right_when_sql_and_the_api_write_until_a_kill(node, sql):
     with ThreadPoolExecutor() as pool:
         writers = [pool.submit(churn, seed) for seed in range(3)]
         try:
-            wait_until(lambda: sql("SELECT 1 FROM qdrant.churned WHERE version > 500"))
+            busy = "SELECT 1 FROM qdrant_storage.collection_sizes WHERE name = 'churned' AND operation > 500"
+            wait_until(lambda: sql(busy))
         finally:
             node.kill()
     sql = Session(node.start())

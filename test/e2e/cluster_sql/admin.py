@@ -96,10 +96,11 @@ def test_a_restored_dump_cannot_change_the_original(a):
 
 def test_a_read_gets_all_shards_or_an_error(a, c):
     sql = Session(a)
-    here = sql.one("SELECT id FROM qdrant_local.docs LIMIT 1")
+    here, there = (Session(peer).one("SELECT id FROM qdrant_local.docs LIMIT 1") for peer in (a, c))
     c.kill()
     same(sql("SELECT points FROM qdrant_cluster.collections WHERE name = 'docs'"), [(None,)])
-    sql.refuses("40003", "INSERT INTO qdrant.docs (id) SELECT generate_series(1, 30)", "some points may be written")
+    sql.refuses("58000", "INSERT INTO qdrant.docs (id) SELECT generate_series(1, 30)", "no point was written")
+    sql.refuses("40003", f"INSERT INTO qdrant.docs (id) VALUES ('{there}')", "some points may be written")
     for _ in range(2):
         for read in ("count(*) FROM {}", "id FROM {}", "id FROM {} ORDER BY vector <=> '[1,1,1,1]' LIMIT 1"):
             sql.refuses("58000", "SELECT " + read.format("qdrant.docs"))

@@ -6,6 +6,8 @@ certificate.pem and key.pem must lie beside this file.
 import functools
 import http.server
 import ssl
+import subprocess
+import sys
 import threading
 import urllib.error
 from pathlib import Path
@@ -17,6 +19,15 @@ from first_answer import call, first_answer, nearest
 class Quiet(http.server.SimpleHTTPRequestHandler):
     def log_message(self, *_):
         pass
+
+
+def require_trust_of_wrapper(db, port):
+    """Only a client that trusts the server learns that it has no collections."""
+    sql = f"""CREATE SERVER tls FOREIGN DATA WRAPPER vecext_fdw OPTIONS (url 'https://127.0.0.1:{port}');
+        IMPORT FOREIGN SCHEMA qdrant FROM SERVER tls INTO public"""
+    psql = [Path(sys.executable).with_name("vecext"), "psql", db.path, "-Xc", sql]
+    error = subprocess.run(psql, capture_output=True, text=True, check=False).stderr
+    assert "with status 404" in error, error
 
 
 with vecext.start() as db:
@@ -32,6 +43,7 @@ with vecext.start() as db:
     try:
         location = f"https://127.0.0.1:{server.server_port}/{name}"
         call(db.url, "PUT", "/collections/c/snapshots/recover", {"location": location})
+        require_trust_of_wrapper(db, server.server_port)
         print(nearest(db.url))
     except urllib.error.HTTPError as error:
         print(error.read().decode())

@@ -42,6 +42,7 @@ public:
 	}
 
 	bool is_readable(const ShardAddress &) const override { return false; }
+	bool reserve(const ShardAddress &, const LeaderCall &, const Reservation &) override { return false; }
 	UpdateOutcome update(const ShardAddress &, const LeaderCall &, const UpdateRequest &) override
 	{
 		throw std::logic_error("no replica");

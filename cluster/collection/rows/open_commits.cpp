@@ -1,0 +1,168 @@
+/*
+ * open_commits.cpp: see open_commits.h.
+ */
+#include "collection/rows/open_commits.h"
+
+#include "base/scheduling/adds_rows.h"
+#include "postgres/pool.h"
+#include "postgres/retry_on_lock.h"
+
+namespace vecext::collection {
+
+/* Hands work from the requests' threads to the thread of one transaction. */
+class OpenCommits::Session {
+public:
+	/* Returns when the transaction has ended. */
+	void serve(postgres::Pool &pool, model::Deadline begin_until)
+	{
+		std::exception_ptr failure;
+		try {
+			const scheduling::AddsRows adds_rows(true);
+			pool.updates().run(begin_until, [&](postgres::Connection &connection) {
+				RowTransaction transaction(pool, connection);
+				failure = work_until_end(transaction);
+			});
+		} catch (const std::exception &) {
+			failure = std::current_exception();
+		}
+		const std::lock_guard lock(mutex_);
+		failure_ = failure;
+		changed_.notify_all();
+	}
+
+	void run(const Work &work)
+	{
+		std::unique_lock lock(mutex_);
+		changed_.wait(lock, [this] { return !work_ || failure_; });
+		work_ = &work;
+		const uint64_t done_before = done_;
+		changed_.notify_all();
+		changed_.wait(lock, [&] { return done_ > done_before || failure_; });
+		if (done_ == done_before)
+			std::rethrow_exception(failure_);
+	}
+
+	void end()
+	{
+		const std::lock_guard lock(mutex_);
+		is_ending_ = true;
+		changed_.notify_all();
+	}
+
+	const uint64_t number = model::random_commit_number();
+
+private:
+	/* Returns why it has ended. If it threw, the pool could begin again without the earlier work. */
+	std::exception_ptr work_until_end(RowTransaction &transaction)
+	{
+		constexpr std::chrono::seconds kLongestPause{30};
+		std::unique_lock lock(mutex_);
+		while (changed_.wait_for(lock, kLongestPause, [this] { return work_ || is_ending_; }) && !is_ending_) {
+			const Work &work = *work_;
+			lock.unlock();
+			try {
+				work(transaction);
+			} catch (const std::exception &) {
+				return std::current_exception();
+			}
+			lock.lock();
+			work_ = nullptr;
+			done_++;
+			changed_.notify_all();
+		}
+		return std::make_exception_ptr(model::reservation_expired());
+	}
+
+	std::mutex mutex_;
+	std::condition_variable changed_;
+	const Work *work_ = nullptr; /* its caller waits */
+	uint64_t done_ = 0;
+	bool is_ending_ = false;
+	std::exception_ptr failure_; /* set once the thread has ended */
+};
+
+OpenCommits::OpenCommits(postgres::Pool &pool) : pool_(pool), places_(std::max<size_t>(pool.size() / 2, 1)) {}
+
+OpenCommits::~OpenCommits()
+{
+	const std::lock_guard lock(mutex_);
+	for (const auto &entry : sessions_)
+		entry.second->end();
+}
+
+RowTransaction::Sequels OpenCommits::run_alone(const model::UpdateParams &params, const Work &work)
+{
+	RowTransaction::Sequels sequels;
+	const auto attempt = [&](postgres::Connection &connection) {
+		RowTransaction transaction(pool_, connection);
+		work(transaction);
+		sequels = transaction.commit();
+	};
+	if (!postgres::retry_on_lock(params.begin_until(), [&] { pool_.updates().run(params.begin_until(), attempt); }))
+		throw model::update_timed_out(params);
+	return sequels;
+}
+
+uint64_t OpenCommits::begin_or_resume(uint64_t commit, const model::UpdateParams &params, const Work &work)
+{
+	std::shared_ptr<Session> session = find(commit);
+	const auto attempt = [&] {
+		session = open(commit, params);
+		session->run(work);
+	};
+	if (session)
+		resume(commit, session->number, params, work);
+	else if (!postgres::retry_on_lock(params.begin_until(), attempt))
+		throw model::update_timed_out(params);
+	return session->number;
+}
+
+void OpenCommits::resume(uint64_t commit, uint64_t transaction, const model::UpdateParams &params, const Work &work)
+{
+	const std::shared_ptr<Session> session = find(commit);
+	if (!session || (transaction != 0 && transaction != session->number))
+		throw model::reservation_expired();
+	try {
+		session->run([&](RowTransaction &own) {
+			own.await_locks_until(params.begin_until());
+			work(own);
+		});
+	} catch (const postgres::SqlError &error) {
+		if (error.sqlstate() == postgres::kDeadlockDetected)
+			throw model::bad_request("The COMMIT and another transaction waited for each other")
+				.with_sqlstate(model::kConcurrentChange);
+		if (error.sqlstate() == postgres::kLockNotAvailable)
+			throw model::update_timed_out(params);
+		throw;
+	}
+}
+
+void OpenCommits::end(uint64_t commit)
+{
+	if (const std::shared_ptr<Session> session = find(commit))
+		session->end();
+}
+
+std::shared_ptr<OpenCommits::Session> OpenCommits::find(uint64_t commit)
+{
+	const std::lock_guard lock(mutex_);
+	const auto found = sessions_.find(commit);
+	return found == sessions_.end() ? nullptr : found->second;
+}
+
+std::shared_ptr<OpenCommits::Session> OpenCommits::open(uint64_t commit, const model::UpdateParams &params)
+{
+	const scheduling::Permit place = places_.take(params.begin_until());
+	if (!place)
+		throw model::update_timed_out(params);
+	auto session = std::make_shared<Session>();
+	const std::lock_guard lock(mutex_);
+	threads_.post([this, session, place, until = params.begin_until()] {
+		session->serve(pool_, until);
+		const std::lock_guard erasing(mutex_);
+		std::erase_if(sessions_, [&](const auto &entry) { return entry.second == session; });
+	});
+	return sessions_[commit] = session;
+}
+
+} /* namespace vecext::collection */

@@ -1,0 +1,200 @@
+/*
+ * first_reads.cpp: see first_reads.h.
+ */
+#include <new>
+
+#include "foreign/first_reads.h"
+
+extern "C" {
+#include "access/parallel.h"
+#include "access/xact.h"
+#include "utils/hsearch.h"
+#include "utils/lsyscache.h"
+}
+
+#include "foreign/aliases.h"
+#include "foreign/transaction.h"
+#include "pg/arena.h"
+
+namespace vecext::foreign {
+
+struct ReadTable {
+	Oid table, user;
+	RemoteTable remote;
+	std::string_view key_column;
+	HTAB *ids; /* of ReadId */
+	ReadTable *next;
+};
+
+namespace {
+
+constexpr long kMostReadIds = 1'000'000;
+
+struct ReadPoint {
+	StoredVersion seen;
+	const ReadPoint *next; /* under another shard key */
+};
+
+struct ReadId {
+	IdBytes id;
+	bool is_complete; /* the id had no other points */
+	const ReadPoint *points;
+
+	const StoredVersion *find(const PointName &name) const
+	{
+		const ReadPoint *point = points;
+		while (point && point->seen.point != name)
+			point = point->next;
+		return point ? &point->seen : nullptr;
+	}
+};
+
+ReadTable *read_tables; /* in TopTransactionContext */
+
+bool is_full(const ReadTable &table)
+{
+	return hash_get_num_entries(table.ids) >= kMostReadIds;
+}
+
+const ReadId *find_read_id(const ReadTable &table, const IdBytes &id)
+{
+	return static_cast<const ReadId *>(hash_search(table.ids, &id, HASH_FIND, nullptr));
+}
+
+/* Null if there is no room for it. */
+ReadId *enter_read_id(ReadTable *table, const IdBytes &id)
+{
+	bool is_known = false;
+	auto *own =
+		static_cast<ReadId *>(hash_search(table->ids, &id, is_full(*table) ? HASH_FIND : HASH_ENTER, &is_known));
+	if (own && !is_known)
+		*own = {id, false, nullptr};
+	return own;
+}
+
+void note_lookup(ReadTable *table, std::span<const IdBytes> ids, std::span<const StoredVersion> found)
+{
+	for (const StoredVersion &point : found)
+		note_read(table, point);
+	for (const IdBytes &id : ids)
+		if (ReadId *own = enter_read_id(table, id))
+			own->is_complete = true;
+}
+
+void require_as_read(const ReadTable &table, const IdBytes &id, std::span<const StoredVersion> now)
+{
+	const ReadId *own = find_read_id(table, id);
+	for (const ReadPoint *point = own ? own->points : nullptr; point; point = point->next) {
+		const auto is_same = [&](const StoredVersion &stored) { return stored.version == point->seen.version; };
+		if (std::ranges::none_of(std::ranges::equal_range(now, id, {}, &StoredVersion::id), is_same))
+			refuse_changed_point(table.remote, id);
+	}
+}
+
+} /* namespace */
+
+bool remembers_reads()
+{
+	return IsolationUsesXactSnapshot() && !XactReadOnly;
+}
+
+ReadTable *read_table(Oid table, Oid user, std::string_view key_column)
+{
+	if (IsParallelWorker())
+		ereport(ERROR,
+				(errcode(ERRCODE_INVALID_TRANSACTION_STATE),
+				 errmsg("cannot read table \"%s\" in a parallel worker at this isolation level", get_rel_name(table)),
+				 errhint("Declare the function PARALLEL RESTRICTED, or the transaction READ ONLY.")));
+	user = OidIsValid(user) ? user : GetUserId();
+	for (ReadTable *known = read_tables; known; known = known->next)
+		if (known->table == table && known->user == user)
+			return known;
+	follow_transaction();
+	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
+	HASHCTL ids{};
+	ids.keysize = sizeof(IdBytes);
+	ids.entrysize = sizeof(ReadId);
+	ids.hcxt = TopTransactionContext;
+	read_tables = new (palloc(sizeof(ReadTable)))
+		ReadTable{table,
+				  user,
+				  remote_table(table, user),
+				  bytes_of(bytea_of(key_column)),
+				  hash_create("vecext_fdw read points", 64, &ids, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT),
+				  read_tables};
+	MemoryContextSwitchTo(before);
+	return read_tables;
+}
+
+void note_read(ReadTable *table, const StoredVersion &seen)
+{
+	if (ReadId *own = enter_read_id(table, seen.point.id); own && !own->is_complete && !own->find(seen.point))
+		own->points = new (MemoryContextAlloc(TopTransactionContext, sizeof(ReadPoint))) ReadPoint{seen, own->points};
+}
+
+void note_named_ids(ReadTable *table, std::span<const IdBytes> ids)
+{
+	ArenaVector<IdBytes> unknown;
+	unknown.init(pg::context_arena(CurrentMemoryContext), 0);
+	for (const IdBytes &id : ids)
+		if (const ReadId *own = find_read_id(*table, id); !own || !own->is_complete)
+			unknown.push_back(id);
+	note_lookup(table, unknown, StoredVersions(table->remote, table->key_column, unknown).sorted());
+}
+
+void confirm_named_ids(ReadTable *table, std::span<const IdBytes> ids)
+{
+	const std::span<const StoredVersion> now = StoredVersions(table->remote, table->key_column, ids).sorted();
+	for (const ReadTable *read = read_tables; read; read = read->next)
+		if (is_same_collection(read->remote, table->remote))
+			for (const IdBytes &id : ids)
+				require_as_read(*read, id, now);
+	note_lookup(table, ids, now);
+}
+
+bool has_first_reads(const RemoteTable &table)
+{
+	for (const ReadTable *read = read_tables; read; read = read->next)
+		if (hash_get_num_entries(read->ids) > 0 && is_same_collection(read->remote, table))
+			return true;
+	return false;
+}
+
+/* A table without the column of shard keys cannot tell which of an id's points it has read. */
+FirstRead first_read_of(const RemoteTable &table, const PointName &point)
+{
+	FirstRead first;
+	for (const ReadTable *read = read_tables; read; read = read->next) {
+		if (read->key_column.empty() != (point.key_hash == 0) || !is_same_collection(read->remote, table))
+			continue;
+		const ReadId *own = find_read_id(*read, point.id);
+		if (!own && is_full(*read))
+			ereport(ERROR,
+					(errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
+					 errmsg("cannot write collection \"%s\" at this isolation level after reading %ld of its ids",
+							table.collection, kMostReadIds),
+					 errhint("Use smaller transactions, or READ COMMITTED.")));
+		const StoredVersion *stored = own ? own->find(point) : nullptr;
+		if (stored && first.stored && *stored != *first.stored)
+			refuse_changed_point(table, point.id);
+		first.stored = stored ? stored : first.stored;
+		first.was_absent = first.was_absent || (own && own->is_complete && !stored);
+	}
+	return first;
+}
+
+void refuse_changed_point(const RemoteTable &table, const IdBytes &id)
+{
+	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+					errmsg("point %s of collection \"%s\" was changed, moved or deleted after it was read",
+						   text_of_id(id), table.collection),
+					errhint("Try the transaction again.")));
+	pg_unreachable();
+}
+
+void end_first_reads()
+{
+	read_tables = nullptr;
+}
+
+} /* namespace vecext::foreign */

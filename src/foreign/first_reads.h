@@ -1,0 +1,48 @@
+/*
+ * first_reads.h: the versions in which a REPEATABLE READ or SERIALIZABLE transaction has first seen its points.
+ *
+ * Shards share no snapshot, so these versions stand in for it: they guard the transaction's writes. Like a snapshot,
+ * they outlast a rollback to a savepoint. A point takes about 100 bytes. Each table remembers a million ids.
+ */
+#pragma once
+
+#include "foreign/remote_read.h"
+
+namespace vecext::foreign {
+
+/* Whether the transaction has such a level, and may write. */
+bool remembers_reads();
+
+struct ReadTable;
+
+/* Valid until the transaction ends. `key_column` is empty for none. Raises 25000 in a parallel worker. */
+ReadTable *read_table(Oid table, Oid user, std::string_view key_column);
+
+void note_read(ReadTable *table, const StoredVersion &seen);
+
+/* Before a scan of these ascending ids. Its rows would not tell of points that are absent, aggregated or filtered out,
+ * so this looks up the ids that are new. */
+void note_named_ids(ReadTable *table, std::span<const IdBytes> ids);
+
+/* The same before a scan that writes or locks. Raises 40001 if one of the points has changed since its first read. */
+void confirm_named_ids(ReadTable *table, std::span<const IdBytes> ids);
+
+/* ---- for commit.h ---- */
+
+bool has_first_reads(const RemoteTable &table); /* under any name of its collection */
+
+struct FirstRead {
+	const StoredVersion *stored = nullptr;
+	bool was_absent = false;
+};
+
+/* Neither member is set for a point that was not read. Raises 54000 if that is not known, and 40001 if two tables
+ * have seen it in different versions. */
+FirstRead first_read_of(const RemoteTable &table, const PointName &point);
+
+[[noreturn]] void refuse_changed_point(const RemoteTable &table, const IdBytes &id); /* 40001 */
+
+/* For transaction.h. */
+void end_first_reads();
+
+} /* namespace vecext::foreign */

@@ -1,0 +1,194 @@
+/*
+ * reservations.cpp: see reservations.h.
+ */
+#include <new>
+#include <utility>
+
+#include "vecext/commit_format.h"
+
+#include "foreign/reservations.h"
+
+extern "C" {
+#include "utils/timestamp.h"
+}
+
+#include "foreign/aliases.h"
+
+namespace vecext::foreign {
+
+namespace {
+
+constexpr int kStepBytes = 900'000; /* below the least service.max_request_size_mb */
+constexpr std::string_view kEmptyReceipt("\0\0", 2);
+
+struct WantedCollection {
+	RemoteTable remote;
+	uint64 identity;
+	WantedCollection *next;
+	List *parts; /* of StringInfo: the points of each step; never empty */
+	bool is_serial = false, is_load = false;
+	std::string_view receipt = kEmptyReceipt;
+
+	uint64 transaction() const { return rows::Reader(receipt).number(); }
+	bool is_held() const { return receipt != kEmptyReceipt; }
+};
+
+struct CommitReservations {
+	WantedCollection *collections; /* by ascending identity, the order in which all commits take them */
+	uint64 commit;
+	TimestampTz renewed;
+} reserved;
+
+WantedCollection *find_wanted(const RemoteTable &table)
+{
+	WantedCollection *wanted = reserved.collections;
+	while (wanted && !is_same_collection(wanted->remote, table))
+		wanted = wanted->next;
+	return wanted;
+}
+
+WantedCollection &wanted_collection(const RemoteTable &table)
+{
+	if (WantedCollection *known = find_wanted(table)) {
+		known->remote = table;
+		return *known;
+	}
+	const uint64 identity = hold_to_collection(table);
+	WantedCollection **place = &reserved.collections;
+	while (*place && (*place)->identity < identity)
+		place = &(*place)->next;
+	*place =
+		new (palloc(sizeof(WantedCollection))) WantedCollection{table, identity, *place, list_make1(makeStringInfo())};
+	return **place;
+}
+
+Reply send_step(const WantedCollection &wanted, rows::Step step, rows::Share share = rows::Share::kAll,
+				std::string_view points = {})
+{
+	const Message out;
+	out.number(rows::kStepVersion);
+	out.number(step);
+	out.number(reserved.commit);
+	out.append(wanted.receipt);
+	out.number(share);
+	out.number(wanted.is_serial && share != rows::Share::kFurther);
+	if (!points.empty())
+		out.append(points);
+	const Reply reply = try_request(wanted.remote.endpoint, {.method = "PUT",
+															 .path = rows_path(wanted.remote),
+															 .body = out.bytes(),
+															 .changes = step == rows::Step::kCommit});
+	pfree(out.text->data);
+	return reply;
+}
+
+void reserve_collection(WantedCollection *wanted)
+{
+	const int steps = list_length(wanted->parts);
+	rows::Share share = steps > 1 || wanted->is_load ? rows::Share::kFirst : rows::Share::kAll;
+	for (int i = 0; i < steps; i++, share = rows::Share::kFurther) {
+		require_reservations();
+		const Message points{static_cast<StringInfo>(list_nth(wanted->parts, i))};
+		const Reply reply = send_step(*wanted, rows::Step::kReserve, share, points.bytes());
+		if (reply.sqlstate == 0)
+			wanted->receipt = reply.body;
+		else if (reply.sqlstate == ERRCODE_INSUFFICIENT_PRIVILEGE || reply.body.ends_with(rows::kUnknownStep))
+			return;
+		else
+			raise_failure(reply);
+	}
+}
+
+} /* namespace */
+
+void want_point(const RemoteTable &table, const IdBytes &id, rows::Field key)
+{
+	List *&parts = wanted_collection(table).parts;
+	if (static_cast<StringInfo>(llast(parts))->len >= kStepBytes)
+		parts = lappend(parts, makeStringInfo());
+	const Message points{static_cast<StringInfo>(llast(parts))};
+	points.field(view_of_id(id));
+	points.field(key);
+}
+
+void want_turn(const RemoteTable &table)
+{
+	wanted_collection(table).is_serial = true;
+}
+
+void want_load(const RemoteTable &table)
+{
+	wanted_collection(table).is_load = true;
+}
+
+void take_reservations()
+{
+	uint64 random = 0;
+	if (!pg_strong_random(&random, sizeof(random)))
+		elog(ERROR, "could not generate a random number for a commit");
+	reserved.commit = random >> 1 | 1;
+	reserved.renewed = GetCurrentTimestamp();
+	for (WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next)
+		reserve_collection(wanted);
+}
+
+Hold hold_on(const RemoteTable &table)
+{
+	const WantedCollection *wanted = find_wanted(table);
+	if (!wanted || !wanted->is_held())
+		return Hold::kNothing;
+	return wanted->transaction() != 0 ? Hold::kTransaction : Hold::kPoints;
+}
+
+const char *commit_parameter(const RemoteTable &table)
+{
+	return hold_on(table) == Hold::kNothing ? "" : psprintf("&commit=" UINT64_FORMAT, reserved.commit);
+}
+
+Reply keep_reservations()
+{
+	Reply failure{};
+	if (!reserved.collections ||
+		!TimestampDifferenceExceeds(reserved.renewed, GetCurrentTimestamp(), rows::kRenewalMilliseconds))
+		return failure;
+	reserved.renewed = GetCurrentTimestamp();
+	for (const WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next)
+		if (const Reply reply = wanted->is_held() ? send_step(*wanted, rows::Step::kRenew) : Reply{};
+			reply.sqlstate != 0)
+			failure = reply;
+	return failure;
+}
+
+void require_reservations()
+{
+	if (const Reply reply = keep_reservations(); reply.sqlstate != 0)
+		raise_failure(reply);
+}
+
+std::optional<Reply> commit_next_transaction()
+{
+	WantedCollection *first = reserved.collections;
+	while (first && first->transaction() == 0)
+		first = first->next;
+	if (!first)
+		return std::nullopt;
+	const uint64 transaction = first->transaction();
+	const Reply reply = send_step(*first, rows::Step::kCommit);
+	for (WantedCollection *wanted = first; wanted && reply.sqlstate == 0; wanted = wanted->next)
+		if (wanted->transaction() == transaction)
+			wanted->receipt = kEmptyReceipt;
+	return reply;
+}
+
+void release_reservations()
+{
+	HOLD_INTERRUPTS();
+	for (WantedCollection *wanted = std::exchange(reserved.collections, nullptr); wanted; wanted = wanted->next) {
+		wanted->remote.endpoint.timeout = 1;
+		if (wanted->is_held())
+			send_step(*wanted, rows::Step::kRelease);
+	}
+	RESUME_INTERRUPTS();
+}
+
+} /* namespace vecext::foreign */

@@ -1,0 +1,49 @@
+/*
+ * reservations.h: holds the points of a COMMIT against other writers, by the steps of vecext/commit_format.h.
+ *
+ * Nothing is held at a server before 0.5.0, or in a collection that the key may only read.
+ * A point takes about 20 bytes of the current memory context, which must last until release_reservations().
+ */
+#pragma once
+
+#include "foreign/values.h"
+
+#include "foreign/client.h"
+
+namespace vecext::foreign {
+
+/* The last table that names a collection lends its key, so name the written points last. */
+void want_point(const RemoteTable &table, const IdBytes &id, rows::Field key);
+
+/* Only one commit at a time has a collection's turn. Writers that do not ask for it are not held up. */
+void want_turn(const RemoteTable &table);
+
+/* For inserts that rely on nothing. They reserve no points, but share a single node's transaction. */
+void want_load(const RemoteTable &table);
+
+/* Waits for all that is wanted. */
+void take_reservations();
+
+enum class Hold : uint8_t {
+	kNothing,
+	kPoints,
+	kTransaction /* writes take effect with commit_next_transaction() */
+};
+
+Hold hold_on(const RemoteTable &table);
+
+/* What the URL of a write to that table needs: "" or "&commit=...". */
+const char *commit_parameter(const RemoteTable &table);
+
+/* Call one of these between requests. Both renew the reservations if that is due, and do nothing without any.
+ * If one is lost, the first returns the failure and the second raises it. */
+Reply keep_reservations();
+void require_reservations();
+
+/* Unset if none is left. */
+std::optional<Reply> commit_next_transaction();
+
+/* Also rolls back, and forgets what is wanted. It raises no failure of a server, and cannot be cancelled. */
+void release_reservations();
+
+} /* namespace vecext::foreign */

@@ -1,0 +1,34 @@
+/*
+ * serial_reads.h: the requests by which a SERIALIZABLE transaction has read, with digests of their answers.
+ *
+ * Its COMMIT repeats them while it has the turns of their collections. If all answers are the same, the whole
+ * transaction could have run at that moment. That covers aggregates and new points too.
+ * The requests take work_mem, and then a temporary file.
+ */
+#pragma once
+
+#include "foreign/client.h"
+
+namespace vecext::foreign {
+
+struct SerialTable;
+
+/* For each scan. Valid until the transaction ends. */
+const SerialTable *serial_table(Oid table, Oid user);
+
+/* Each row of the answer has so many fields. */
+void note_answer(const SerialTable *table, const Request &request, int fields, std::string_view answer);
+
+int serial_scans(); /* of this transaction */
+
+/* ---- for commit.h and transaction.h ---- */
+
+/* Names the collections to reservations.h. */
+void want_turns_of_reads();
+
+/* Raises 40001 if an answer has changed. */
+void repeat_serial_reads();
+
+void end_serial_reads(bool is_abort);
+
+} /* namespace vecext::foreign */

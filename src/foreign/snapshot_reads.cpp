@@ -1,0 +1,115 @@
+/*
+ * snapshot_reads.cpp: see snapshot_reads.h.
+ */
+#include "foreign/snapshot_reads.h"
+
+extern "C" {
+#include "access/genam.h"
+#include "access/stratnum.h"
+#include "access/table.h"
+#include "access/xact.h"
+#include "catalog/namespace.h"
+#include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
+#include "utils/typcache.h"
+}
+
+#include "foreign/aliases.h"
+#include "foreign/first_reads.h"
+#include "foreign/own_tables.h"
+#include "foreign/transaction.h"
+#include "foreign/view_plans.h"
+#include "pg/arena.h"
+
+namespace vecext::foreign {
+
+namespace {
+
+List *views_read; /* of Oids, in TopTransactionContext */
+
+/* Returns InvalidOid for a relation that does not have the form of a shard's table. */
+Oid index_of_ids(Relation table, const SpecialColumns &columns)
+{
+	if (table->rd_rel->relkind != RELKIND_RELATION || columns.id == 0 || columns.version == 0)
+		return InvalidOid;
+	const char *type = listed_type(TupleDescAttr(RelationGetDescr(table), columns.id - 1)->atttypid);
+	list_free(RelationGetIndexList(table)); /* it sets rd_pkindex */
+	return type && strcmp(type, "point_id") == 0 ? table->rd_pkindex : InvalidOid;
+}
+
+void add_snapshot_versions(Relation table, std::span<const IdBytes> ids, ArenaVector<StoredVersion> *found)
+{
+	TupleDesc shape = RelationGetDescr(table);
+	const SpecialColumns columns(shape);
+	const Oid index = index_of_ids(table, columns);
+	if (!OidIsValid(index))
+		return;
+	const Oid type = TupleDescAttr(shape, columns.id - 1)->atttypid;
+	const RegProcedure equals = get_opcode(lookup_type_cache(type, TYPECACHE_EQ_OPR)->eq_opr);
+	for (const IdBytes &id : ids) {
+		ScanKeyData key;
+		ScanKeyInit(&key, columns.id, BTEqualStrategyNumber, equals, value_of_id(view_of_id(id), type));
+		SysScanDesc scan = systable_beginscan(table, index, true, GetTransactionSnapshot(), 1, &key);
+		bool is_null = false;
+		if (HeapTuple row = systable_getnext(scan))
+			found->push_back({{id, 0}, DatumGetUInt64(heap_getattr(row, columns.version, shape, &is_null)), 0});
+		systable_endscan(scan);
+	}
+}
+
+} /* namespace */
+
+void note_snapshot_read(Oid table)
+{
+	const char *name = remembers_reads() ? get_rel_name(table) : nullptr;
+	const Oid view = name ? get_relname_relid(name, get_namespace_oid(kViewSchema, true)) : InvalidOid;
+	if (!OidIsValid(view))
+		return;
+	follow_transaction();
+	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
+	views_read = list_append_unique_oid(views_read, view);
+	MemoryContextSwitchTo(before);
+}
+
+bool has_snapshot_reads(const RemoteTable &table)
+{
+	return views_read != NIL && list_member_oid(views_read, view_of_collection(table));
+}
+
+void check_snapshot_reads(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids)
+{
+	if (!has_snapshot_reads(table))
+		return;
+	ArenaVector<StoredVersion> then;
+	then.init(pg::context_arena(CurrentMemoryContext), ids.size());
+	const List *shards = own_tables_of(table);
+	for (int i = 0; i < list_length(shards); i++) {
+		Relation shard = table_open(list_nth_oid(shards, i), AccessShareLock);
+		add_snapshot_versions(shard, ids, &then);
+		table_close(shard, AccessShareLock);
+	}
+	std::ranges::sort(then, {}, &StoredVersion::rank);
+	const std::span<const StoredVersion> now = StoredVersions(table, key_column, ids).sorted();
+	const auto rest = std::ranges::mismatch(then, now, {}, &StoredVersion::rank, &StoredVersion::rank);
+	if (rest.in1 != then.end() && (rest.in2 == now.end() || rest.in1->id() < rest.in2->id()))
+		refuse_changed_point(table, rest.in1->id());
+	if (rest.in2 != now.end())
+		refuse_changed_point(table, rest.in2->id());
+}
+
+void refuse_serial_snapshot_reads()
+{
+	if (!IsolationIsSerializable() || views_read == NIL)
+		return;
+	renew_all_plans(PlanSource::kLocalTables);
+	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+					errmsg("a collection was read by a plan that was made for another isolation level"),
+					errhint("Try the transaction again.")));
+}
+
+void end_snapshot_reads()
+{
+	views_read = NIL;
+}
+
+} /* namespace vecext::foreign */

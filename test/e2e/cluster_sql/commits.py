@@ -1,0 +1,249 @@
+"""No COMMIT loses another's change or is torn, on one node and on three peers.
+
+SEED names the first seed of the random case, and SEEDS their number.
+"""
+
+import os
+import random
+from concurrent.futures import ThreadPoolExecutor
+
+import psycopg
+import pytest
+from psycopg.types.json import Jsonb
+from session import Session
+from tap import in_long_run, same
+
+BANKS = {"east": {"shard_number": 3}, "west": {"shard_number": 2, "replication_factor": 3}}  # each peer has all of west
+ACCOUNTS = [(bank, point) for bank in BANKS for point in range(6)]
+SCHEMAS = ("qdrant", "banks")  # of the views, and of foreign tables
+LEVELS = ("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")
+TABLES = [f"{schema}.{bank}" for schema in SCHEMAS for bank in BANKS]
+ADD = "UPDATE {} SET payload = payload || jsonb_build_object('n', payload['n']::int + 1) WHERE id IN ({})"
+
+
+@pytest.fixture(scope="module", params=["node", "peers"])
+def servers(request):
+    servers = request.getfixturevalue("peers") if request.param == "peers" else [request.getfixturevalue("node")]
+    for bank, config in BANKS.items():
+        Session(servers[0]).create(bank, **config)
+    tables = "IMPORT FOREIGN SCHEMA qdrant LIMIT TO (east, west) FROM SERVER vecextd INTO banks"
+    for server in servers:
+        Session(server)(f"CREATE SCHEMA banks; {tables}")
+    return servers
+
+
+@pytest.fixture
+def pair(servers):
+    open_accounts(servers[0])
+    sessions = Session(servers[0]), Session(servers[-1])
+    yield sessions
+    for session in sessions:
+        session.connection.close()
+
+
+def open_accounts(server):
+    for bank in BANKS:
+        points = [{"id": point, "vector": {}, "payload": {"n": 0}} for own, point in ACCOUNTS if own == bank]
+        server.post(f"/collections/{bank}/points/delete?wait=true", {"filter": {}})
+        server.put(f"/collections/{bank}/points?wait=true", {"points": points})
+
+
+def book(sql, draw, schema, level, account, token, amount):
+    """Adds the amount and the token in one of the ways that are safe in a table."""
+    table, point = f"{schema}.{account[0]}", account[1]
+    locks = level == "READ COMMITTED"
+    if draw.random() < 0.3 or (locks and schema == "qdrant"):
+        change = f"jsonb_build_object('n', payload['n']::int + {amount}, '{token}', {amount})"
+        same(sql(f"UPDATE {table} SET payload = payload || {change} WHERE id = {point}"), 1)
+        return
+    where = draw.choice((f"id = {point}", f"id::text = '{point}'"))
+    payload = sql.one(f"SELECT payload FROM {table} WHERE {where} {'FOR UPDATE' * locks}")
+    saves = (
+        f"UPDATE {table} SET payload = %s WHERE id = {point}",
+        f"INSERT INTO {table} (id, payload) VALUES ({point}, %s)",
+    )
+    same(sql(draw.choice(saves), Jsonb(payload | {"n": payload["n"] + amount, token: amount})), 1)
+
+
+def transfer_by_sql(server, draw, tokens):
+    """Yields the bookings that were committed."""
+    sql = Session(server)
+    sql("SET deadlock_timeout = 100")
+    for token in tokens:
+        schema, level, amount = draw.choice(SCHEMAS), draw.choice(LEVELS), draw.randrange(1, 100)
+        amounts = draw.choice(([0], [amount, -amount], [amount, amount, -2 * amount]))
+        bookings = [(account, token, amounts[i]) for i, account in enumerate(draw.sample(ACCOUNTS, len(amounts)))]
+        try:
+            sql(f"BEGIN ISOLATION LEVEL {level}")
+            for booking in bookings:
+                book(sql, draw, schema, level, *booking)
+            sql("COMMIT")
+            yield from bookings
+        except (psycopg.errors.SerializationFailure, psycopg.errors.DeadlockDetected):
+            sql("ROLLBACK")
+
+
+def mark_by_api(server, draw, tokens):
+    for token in tokens:
+        bank, point = draw.choice(ACCOUNTS)
+        selection = draw.choice(({"points": [point]}, {"filter": {"must": [{"has_id": [point]}]}}))
+        server.post(f"/collections/{bank}/points/payload?wait=true", {"payload": {token: 0}} | selection)
+        yield (bank, point), token, 0
+
+
+def test_random_transactions_are_whole_and_lose_nothing(servers):
+    first = int(os.environ.get("SEED", "1"))
+    count = int(os.environ.get("SEEDS", "20" if in_long_run("more seeds") else "2"))
+    for seed in range(first, first + count):
+        open_accounts(servers[0])
+        clients = [
+            client(servers[i % len(servers)], random.Random(f"{seed} {i}"), [f"t{i}_{turn}" for turn in range(15)])
+            for i, client in enumerate([transfer_by_sql] * 4 + [mark_by_api])
+        ]
+        with ThreadPoolExecutor(len(clients)) as pool:
+            bookings = [booking for committed in pool.map(list, clients) for booking in committed]
+        assert any(amount for _, _, amount in bookings), f"seed {seed}: no transfer was committed"
+        for bank, point in ACCOUNTS:
+            wanted = {token: amount for account, token, amount in bookings if account == (bank, point)}
+            stored = servers[-1].get(f"/collections/{bank}/points/{point}")["payload"]
+            same(stored, wanted | {"n": sum(wanted.values())}, f"seed {seed}, point {point} of {bank}")
+
+
+def test_a_version_never_repeats(servers, pair):
+    sql, draw, versions = pair[0], random.Random(1), []
+    for turn in range(40):
+        is_new = draw.random() < 0.3
+        if is_new:
+            sql(f"DELETE FROM {draw.choice(SCHEMAS)}.east WHERE id = 1")
+        if schema := draw.choice((*SCHEMAS, None)):
+            insert = f"""INSERT INTO {schema}.east (id, payload) VALUES (1, '{{"n": {100 * turn + 1}}}')"""
+            sql(insert if is_new or turn % 2 else ADD.format(f"{schema}.east", 1))
+        else:
+            point = {"id": 1, "vector": {}, "payload": {"n": 100 * turn + 1}}
+            servers[0].put("/collections/east/points?wait=true", {"points": [point]})
+        version = sql.one("SELECT version FROM qdrant.east WHERE id = 1")
+        assert version not in versions and (is_new or [version] > versions[-1:]), f"{version} follows {versions}"
+        versions.append(version)
+
+
+@pytest.mark.parametrize("level", LEVELS[1:])
+def test_a_write_fails_if_its_point_has_changed_since_the_first_read(servers, pair, level):
+    sql, other = pair
+    for table in TABLES:
+        open_accounts(servers[0])
+        insert = f"INSERT INTO {table} (id) VALUES ({{}})".format
+        for read, rival, write in (
+            ("payload FROM {}", ADD.format(table, 1), ADD.format(table, 1)),
+            ("max(payload['n']::int) FROM {} WHERE id = 1", ADD.format(table, 1), insert(1)),
+            ("payload FROM {}", ADD.format(table, 1), f"DELETE FROM {table} WHERE payload ? 'n'"),
+            ("payload FROM {}", f"DELETE FROM {table} WHERE id = 2", ADD.format(table, 2)),
+            ("payload FROM {} WHERE id = 7", insert(7), insert(7)),
+        ):
+            sql(f"BEGIN ISOLATION LEVEL {level}; SAVEPOINT s; SELECT {read.format(table)}; ROLLBACK TO s")
+            other(rival)
+            sql.refuses("40001", f"{write}; COMMIT")
+            sql("ROLLBACK")
+        sql(f"BEGIN ISOLATION LEVEL {level}; SELECT FROM {table} WHERE id IN (3, 8)")
+        other(ADD.format(table, 4))
+        sql(f"{ADD.format(table, 3)}; {insert(8)}; COMMIT")
+        same(other(f"SELECT payload FROM {table} WHERE id IN (3, 8) ORDER BY id"), [({"n": 1},), ({},)])
+
+
+def test_only_serializable_refuses_write_skew(pair):
+    for table in TABLES:
+        insert = f"INSERT INTO {table} (id) SELECT 100 + 2 * count(*) + {{}} FROM {table}"
+        for step in (f"SELECT payload FROM {table} WHERE id IN (0, 1); {ADD.format(table, '{}')}", insert):
+            for level in LEVELS[1:]:
+                for own, sql in enumerate(pair):
+                    sql(f"BEGIN ISOLATION LEVEL {level}; {step.format(own)}")
+                pair[0]("COMMIT")
+                if level == "SERIALIZABLE":
+                    pair[1].refuses("40001", "COMMIT")
+                else:
+                    pair[1]("COMMIT")
+
+
+def test_of_two_skewed_commits_at_one_moment_one_succeeds(pair):
+    for level, lock in [("SERIALIZABLE", ""), ("READ COMMITTED", "FOR SHARE")] * 4:
+        for sql, bank in zip(pair, BANKS, strict=True):
+            read = f"SELECT e.payload, w.payload FROM banks.east e, banks.west w {lock}"
+            sql(f"BEGIN ISOLATION LEVEL {level}; {read}; {ADD.format(f'banks.{bank}', 1)}")
+        with ThreadPoolExecutor() as pool:
+            commits = [pool.submit(sql, "COMMIT") for sql in pair]
+        same([error.sqlstate for commit in commits if (error := commit.exception())], ["40001"], level)
+
+
+def test_a_parallel_safe_function_sees_pending_rows(pair):
+    sql = pair[0]
+    sql("""CREATE FUNCTION banks.counted() RETURNS bigint STABLE PARALLEL SAFE LANGUAGE plpgsql
+        AS 'BEGIN RETURN (SELECT count(*) FROM banks.east WHERE id = 9); END'""")
+    sql("SELECT set_config(name, 'on', false) FROM pg_settings WHERE name ~ 'force_parallel_mode|debug_parallel_query'")
+    sql.shows("SELECT banks.counted()", "Gather")
+    sql("BEGIN; INSERT INTO banks.east (id) VALUES (9)")
+    same(sql.one("SELECT banks.counted()"), 1)
+
+
+def test_a_failed_action_on_commit_leaves_nothing_written(pair):
+    sql, insert = pair[0], "INSERT INTO banks.east (id) VALUES (9)"
+    sql("CREATE TEMP TABLE emptied (id int PRIMARY KEY) ON COMMIT DELETE ROWS")
+    sql(f"BEGIN; {insert}; CREATE TEMP TABLE kept (id int REFERENCES emptied)")
+    sql.refuses("0A000", "COMMIT")
+    same(sql.count("east WHERE id = 9"), 0)
+    sql(f"{insert}; INSERT INTO emptied VALUES (1); CREATE TEMP TABLE dropped () ON COMMIT DROP")
+    same(
+        (sql.count("east WHERE id = 9"), sql("TABLE emptied"), sql.one("SELECT to_regclass('dropped')")), (1, [], None)
+    )
+
+
+def test_a_plan_from_another_level_hides_no_skew(pair):
+    sql, other = pair
+    sql("PREPARE total AS SELECT sum(payload['n']::int) FROM qdrant.west; EXECUTE total")
+    begin = "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    sql(f"{begin}; EXECUTE total; {ADD.format('qdrant.east', 1)}")
+    other(f"{begin}; TABLE qdrant.east; {ADD.format('qdrant.west', 1)}; COMMIT")
+    sql.refuses("40001", "COMMIT")
+    sql(f"{begin}; EXECUTE total; {ADD.format('qdrant.east', 1)}; COMMIT")
+
+
+def test_a_serializable_reader_never_commits_two_states(pair):
+    sql, other = pair
+    for read in ("TABLE banks.east", "SELECT payload ->> 'n', count(*) FROM banks.east GROUP BY 1"):
+        sql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; {read}; {read}; COMMIT AND CHAIN; {read}")
+        other(ADD.format("banks.east", 1))
+        sql.refuses("40001", f"{read}; COMMIT")
+
+
+def send_step(server, step, receipt=b"\0\0", points=b""):
+    """Of commit 7, in the form of commit_format.h."""
+    return server.request("PUT", "/collections/east/rows", bytes([3, step, 7]) + receipt + b"\0\0" + points)
+
+
+def test_wrong_steps_are_refused(servers):
+    for step, receipt, points, words in (
+        (4, b"\0\0", b"", "out of range"),
+        (0, b"\0\5", b"", "cut short"),
+        (0, b"\0\0", b"\2x\0", "no valid id"),
+        (0, b"\0\0", b"\22" + bytes(17) + b"\3\0011", "Shard key 1 not found"),
+        (1, b"\1\1\77", b"", "lost the reservation"),
+        (2, b"\1\0", b"", "lost the reservation"),
+    ):
+        answer = send_step(servers[0], step, receipt, points)
+        same((answer.status, words in str(answer.body)), (400, True), answer.body)
+
+
+@pytest.mark.long
+def test_an_abandoned_reservation_expires(servers, pair):
+    same(send_step(servers[0], 0, points=b"\22" + bytes(17) + b"\0").status, 200)
+    same(servers[-1].request("POST", "/collections/east/points/delete?timeout=1", {"points": [0]}).status, 408)
+    same(pair[1](ADD.format("banks.east", "0, 1, 2, 3")), 4)
+
+
+@pytest.mark.long
+def test_large_commits_are_whole(pair):
+    pair[0]("""INSERT INTO banks.east (id, payload) SELECT generate_series(0, 59999), '{"n": 0}'""")
+    for sql, order in zip(pair, ("ASC", "DESC"), strict=True):
+        sql("BEGIN;" + ADD.format("banks.east", f"SELECT generate_series(0, 59999) ORDER BY 1 {order}"))
+    with ThreadPoolExecutor() as pool:
+        commits = [pool.submit(sql, "COMMIT") for sql in pair]
+    same([error.sqlstate for commit in commits if (error := commit.exception())], ["40001"])
+    same(pair[0]("SELECT payload ->> 'n', count(*) FROM banks.east GROUP BY 1"), [("1", 60000)])
