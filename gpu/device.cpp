@@ -62,6 +62,16 @@ bool has_extension(VkPhysicalDevice physical, std::string_view name)
 	return std::ranges::any_of(extensions, [name](const auto &extension) { return name == extension.extensionName; });
 }
 
+/* Vulkan 1.3 guarantees only four. */
+void require_storage_buffers(VkPhysicalDevice physical, uint32_t needed)
+{
+	VkPhysicalDeviceProperties properties;
+	vkGetPhysicalDeviceProperties(physical, &properties);
+	if (const uint32_t most = properties.limits.maxPerStageDescriptorStorageBuffers; most < needed)
+		throw std::runtime_error("the device gives a shader " + std::to_string(most) + " storage buffers, but " +
+								 std::to_string(needed) + " are needed");
+}
+
 } /* namespace */
 
 void check(VkResult result, const char *action)
@@ -73,6 +83,7 @@ void check(VkResult result, const char *action)
 Device::Device(VkPhysicalDevice physical, uint32_t buffers, uint32_t constant_bytes)
 	: physical_(physical), constant_bytes_(constant_bytes)
 {
+	require_storage_buffers(physical, buffers);
 	const uint32_t family = compute_family(physical);
 	open(physical, family);
 	create_layouts(buffers);

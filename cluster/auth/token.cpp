@@ -7,7 +7,6 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 #include <simdjson.h>
-#include <strings.h>
 
 #include <algorithm>
 #include <array>
@@ -60,7 +59,7 @@ std::map<std::string_view, simdjson::dom::element> last_members(const simdjson::
 	return members;
 }
 
-/* False for a NUL, which PostgreSQL cannot take, and for an integer beyond 63 bits. The parser bounds the depth. */
+/* False for a NUL, which PostgreSQL cannot take. The parser bounds the depth. */
 bool write_normalized(const simdjson::dom::element &value, model::JsonWriter &out)
 {
 	if (simdjson::dom::object object; value.get(object) == simdjson::SUCCESS) {
@@ -85,7 +84,7 @@ bool write_normalized(const simdjson::dom::element &value, model::JsonWriter &ou
 	} else {
 		out.raw(simdjson::minify(value));
 	}
-	return value.type() != simdjson::dom::element_type::UINT64;
+	return true;
 }
 
 bool parse_part(std::string_view part, simdjson::dom::parser &parser, simdjson::dom::element &root)
@@ -94,6 +93,7 @@ bool parse_part(std::string_view part, simdjson::dom::parser &parser, simdjson::
 	return json && parser.parse(*json).get(root) == simdjson::SUCCESS;
 }
 
+/* We know no extension, so any `crit` makes a token invalid (RFC 7515, 4.1.11). As in Qdrant, `typ` is ignored. */
 bool is_hs256_header(const simdjson::dom::element &header)
 {
 	simdjson::dom::object object;
@@ -101,10 +101,8 @@ bool is_hs256_header(const simdjson::dom::element &header)
 		return false;
 	const auto members = last_members(object);
 	const auto algorithm = members.find("alg");
-	const auto type = members.find("typ");
 	std::string_view name;
-	if (type != members.end() && type->second.get(name) == simdjson::SUCCESS &&
-		(name.size() != 3 || strncasecmp(name.data(), "JWT", name.size()) != 0))
+	if (members.contains("crit"))
 		return false;
 	return algorithm != members.end() && algorithm->second.get(name) == simdjson::SUCCESS && name == "HS256";
 }

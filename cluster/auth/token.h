@@ -16,7 +16,7 @@ struct Token {
 	std::string payload;
 };
 
-/* Unset if the text is no token, or names another algorithm or type. The signature is not checked. */
+/* Unset if the text is no token, or names another algorithm or a critical extension. The signature is not checked. */
 std::optional<Token> read_token(std::string_view text);
 
 /* An empty key signs nothing. The time does not depend on where a signature differs. */

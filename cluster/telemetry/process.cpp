@@ -164,7 +164,7 @@ uint64_t memory_limit_bytes(const ControlGroups &groups)
 {
 	uint64_t limit = static_cast<uint64_t>(sysconf(_SC_PHYS_PAGES)) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
 	for (const fs::path &group : groups_of(groups, "memory"))
-		for (const char *file : {"memory.max", "memory.limit_in_bytes"})
+		for (const char *file : {"memory.max", "memory.high", "memory.limit_in_bytes"})
 			limit = std::min(limit, number_in(group / file).value_or(limit)); /* "max": none */
 	return limit;
 }

@@ -187,6 +187,7 @@ limited_group() {
 }
 mock sys/fs/cgroup/system/postgres/memory.max max
 limited_group "cgroup v2, a parent" 0::/system/postgres sys/fs/cgroup/system memory.max memory.current inactive_file max
+limited_group "cgroup v2, memory.high" 0::/system/postgres sys/fs/cgroup/system memory.high memory.current inactive_file max
 limited_group "cgroup v1, a container" 4:memory:/docker/1 sys/fs/cgroup/memory memory.limit_in_bytes memory.usage_in_bytes \
 	total_active_file 9223372036854771712
 reload vecext_test.mock_machine 0

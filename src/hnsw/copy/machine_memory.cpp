@@ -18,6 +18,7 @@ struct GroupFiles {
 
 constexpr GroupFiles kGroupFiles[] = {
 	{"::", "/sys/fs/cgroup", "memory.max", "memory.current", "active_file ", "inactive_file "},
+	{"::", "/sys/fs/cgroup", "memory.high", "memory.current", "active_file ", "inactive_file "},
 	{":memory:", "/sys/fs/cgroup/memory", "memory.limit_in_bytes", "memory.usage_in_bytes", "total_active_file ",
 	 "total_inactive_file "},
 };

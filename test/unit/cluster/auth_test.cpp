@@ -164,18 +164,25 @@ TEST(Token, NeedsAHeaderForHs256)
 	const auto with_header = [](const char *header) {
 		return outcome(authenticator(), with_signature(parts_of("{}", header)));
 	};
-	for (const char *header :
-		 {R"({"alg":"HS256"})", R"({"alg":"HS256","typ":"jwt","kid":"a"})", R"({"alg":"HS256","typ":null})"})
+	for (const char *header : {R"({"alg":"HS256"})", R"({"alg":"HS256","typ":"jwt","kid":"a"})",
+							   R"({"alg":"HS256","typ":null})", R"({"alg":"HS256","typ":"at+jwt"})"})
 		EXPECT_EQ(with_header(header), "full") << header;
-	for (const char *header : {"", "{}", "[]", R"({"alg":"hs256"})", R"({"alg":256})",
-							   R"({"alg":"HS256","alg":"none"})", R"({"alg":"HS256","typ":"at+jwt"})"})
+	for (const char *header :
+		 {"", "{}", "[]", R"({"alg":"hs256"})", R"({"alg":256})", R"({"alg":"HS256","alg":"none"})",
+		  R"({"alg":"HS256","crit":["x"],"x":1})", R"({"alg":"HS256","crit":[]})"})
 		EXPECT_EQ(with_header(header), kInvalid) << header;
+}
+
+TEST(Token, TakesIntegersOf64Bits)
+{
+	for (const char *claims : {R"({"a":9223372036854775808})", R"({"exp":18446744073709551615})"})
+		EXPECT_EQ(outcome(authenticator(), token(claims)), "full") << claims;
 }
 
 TEST(Token, NeedsAnObjectThatPostgresqlCanRead)
 {
-	for (const char *claims : {"", "7", "[]", "{} x", R"({"a":"\u0000"})", R"({"a":[{"\u0000":1}]})",
-							   "{\"a\":\"\xff\"}", R"({"a":9223372036854775808})"})
+	for (const char *claims :
+		 {"", "7", "[]", "{} x", R"({"a":"\u0000"})", R"({"a":[{"\u0000":1}]})", "{\"a\":\"\xff\"}"})
 		EXPECT_EQ(outcome(authenticator(), token(claims)), kInvalid) << claims;
 	EXPECT_EQ(outcome(authenticator(), token("{\"a\":" + std::string(5000, '[') + std::string(5000, ']') + "}")),
 			  kInvalid);

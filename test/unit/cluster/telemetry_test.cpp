@@ -203,6 +203,8 @@ TEST_F(ControlGroupFiles, LimitAServiceByTheLeastOnTheWayUp)
 	write("system.slice/memory.max", "max");
 	write("system.slice/vecextd.service/memory.max", "max");
 	EXPECT_EQ(memory(), machine);
+	write("system.slice/memory.high", "33554432");
+	EXPECT_EQ(memory(), 32u << 20);
 }
 
 TEST_F(ControlGroupFiles, LimitAServiceInHierarchiesOfTheirOwn)
