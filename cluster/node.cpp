@@ -46,6 +46,7 @@
 #include "postgres/cached_figure.h"
 #include "postgres/api_role.h"
 #include "postgres/disk_guard.h"
+#include "postgres/disk_room.h"
 #include "postgres/extension_update.h"
 #include "postgres/statement_span.h"
 #include "postgres/storage_owner.h"
@@ -189,7 +190,7 @@ model::QuotaUsage measured_usage(const std::string &storage_path)
 {
 	const telemetry::DiskUsage disk = telemetry::disk_usage(storage_path);
 	return {percent_of(telemetry::resident_bytes_of_family(), telemetry::memory_limit_bytes()),
-			percent_of(disk.total - disk.free, disk.total)};
+			percent_of(disk.total - std::min(disk.total, disk.free + postgres::reusable_disk_bytes()), disk.total)};
 }
 
 /* Files may use a little of the headroom, so that a full node can still send a snapshot elsewhere. */

@@ -64,10 +64,12 @@ void DiskGuard::watch(EmbeddedServer &server, std::string conninfo)
 	conninfo_ = std::move(conninfo);
 	task_.start({"disk guard", kLongestDiskPause}, [this] { step(); });
 	task_.wake();
+	reusable_.start(conninfo_, [this](uint64_t reusable) { return is_short(reusable); });
 }
 
 void DiskGuard::stop()
 {
+	reusable_.stop();
 	task_.stop();
 	sending_ = {};
 	has_plenty_ = false;
@@ -79,6 +81,13 @@ void DiskGuard::stop()
 uint64_t DiskGuard::room_of(const DiskSpace &disk) const
 {
 	return disk.free - std::min(disk.free, reserve_.size() - reserve_.held());
+}
+
+/* The log of a write needs the file system, wherever its rows go. */
+uint64_t DiskGuard::room_for(const DiskSpace &disk, uint64_t bytes, uint64_t reusable) const
+{
+	const uint64_t room = room_of(disk);
+	return room >= disk.headroom() / 2 + bytes / kCopiesOfData ? room + reusable : room;
 }
 
 /* After a refusal near the limit, writes need a margin. Otherwise each checkpoint would let a few in. */
@@ -95,7 +104,7 @@ uint64_t DiskGuard::needed_room(const DiskSpace &disk, uint64_t bytes)
 	return is_full_ ? std::max(least, with_margin) : least;
 }
 
-void DiskGuard::claim(uint64_t bytes)
+void DiskGuard::claim(uint64_t bytes, uint64_t reusable)
 {
 	if (has_plenty_) {
 		claimed_ += bytes;
@@ -103,13 +112,15 @@ void DiskGuard::claim(uint64_t bytes)
 	}
 	const std::lock_guard lock(mutex_);
 	const DiskSpace disk = DiskSpace::at(storage_);
-	const uint64_t room = room_of(disk), needed = needed_room(disk, bytes > 0 ? claimed_ + bytes : 0);
+	const uint64_t claims = bytes > 0 ? claimed_ + bytes : 0;
+	const uint64_t room = room_for(disk, claims, reusable), needed = needed_room(disk, claims);
 	if (room < needed)
-		throw model::Error(model::ErrorKind::kInsufficientStorage,
-						   fmt::format("The disk is almost full: {} MB are available, but this request needs {} MB, "
-									   "including room for deletions and recovery. Help: Delete collections or "
-									   "snapshots, or enlarge the disk.",
-									   room >> 20, ((needed - 1) >> 20) + 1));
+		throw model::Error(
+			model::ErrorKind::kInsufficientStorage,
+			fmt::format("The disk is almost full: {} MB are available, but this request needs {} MB, "
+						"including room for deletions and recovery. Help: Delete points of this collection, "
+						"delete collections or snapshots, or enlarge the disk.",
+						room >> 20, ((needed - 1) >> 20) + 1));
 	claimed_ += bytes;
 }
 
@@ -125,13 +136,28 @@ void DiskGuard::end_growth(int backend)
 	growing_.erase(backend);
 }
 
-bool DiskGuard::is_full()
+bool DiskGuard::is_full(uint64_t reusable)
 {
 	if (has_plenty_)
 		return false;
 	const std::lock_guard lock(mutex_);
 	const DiskSpace disk = DiskSpace::at(storage_);
-	return room_of(disk) < needed_room(disk, 0);
+	return room_for(disk, 0, reusable) < needed_room(disk, 0);
+}
+
+void DiskGuard::set_quota(uint8_t percent)
+{
+	quota_percent_ = percent;
+	reusable_.wake();
+}
+
+/* Large updates are refused before the disk counts as full. */
+bool DiskGuard::is_short(uint64_t reusable)
+{
+	const std::lock_guard lock(mutex_);
+	const DiskSpace disk = DiskSpace::at(storage_);
+	return disk.total > 0 && (room_of(disk) + reusable < 2 * disk.headroom() ||
+							  disk.free + reusable < disk.total / 100 * (100 - quota_percent_));
 }
 
 void DiskGuard::make_room()
@@ -270,12 +296,15 @@ bool DiskGuard::send(std::function<void(Connection &, Deadline)> work)
 
 /* ---- disk_room.h ---- */
 
-RoomClaim::RoomClaim(uint64_t, Growth growth) : bytes_(kCopiesOfData * growth.bytes), adds_rows_(growth.adds_rows)
+RoomClaim::RoomClaim(uint64_t collection, Growth growth)
+	: bytes_(kCopiesOfData * growth.bytes), adds_rows_(growth.adds_rows)
 {
-	if (bytes_ == 0)
+	if (bytes_ == 0) {
 		make_disk_room();
-	else if (the_guard)
-		the_guard->claim(bytes_);
+	} else if (the_guard) {
+		the_guard->claim(bytes_, the_guard->reusable().of(collection));
+		the_guard->reusable().take(collection, growth.bytes + growth.bytes / 2);
+	}
 }
 
 RoomClaim::~RoomClaim()
@@ -314,7 +343,29 @@ bool is_disk_full()
 void require_disk_room()
 {
 	if (the_guard)
-		the_guard->claim(0);
+		the_guard->claim(0, 0);
+}
+
+uint64_t reusable_disk_bytes()
+{
+	return the_guard ? the_guard->reusable().total() : 0;
+}
+
+bool lacks_room_for_rows()
+{
+	return the_guard && the_guard->is_full(reusable_disk_bytes());
+}
+
+void require_room_for_rows()
+{
+	if (the_guard)
+		the_guard->claim(0, reusable_disk_bytes());
+}
+
+void set_disk_quota(uint8_t percent)
+{
+	if (the_guard)
+		the_guard->set_quota(percent);
 }
 
 void make_disk_room()

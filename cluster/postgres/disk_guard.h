@@ -2,7 +2,8 @@
  * disk_guard.h: keeps the embedded server alive while its disk fills. As the free space shrinks:
  *
  *  1. The write-ahead log gets a lower limit (wal_files.h).
- *  2. New data is refused, so that the headroom stays free (disk_room.h).
+ *  2. New data is refused, so that the headroom stays free (disk_room.h). A collection may still fill the room
+ *     that its deleted points have left (reusable_space.h).
  *  3. Statements that still add data are cancelled. Their size was not known when they began.
  *  4. The reserve is given up (disk_reserve.h).
  *
@@ -21,6 +22,7 @@
 #include "model/deadline.h"
 #include "postgres/disk_reserve.h"
 #include "postgres/embedded_server.h"
+#include "postgres/reusable_space.h"
 
 namespace vecext::postgres {
 
@@ -40,12 +42,14 @@ public:
 	void stop();
 
 	/* See disk_room.h. */
-	void claim(uint64_t bytes);
+	void claim(uint64_t bytes, uint64_t reusable);
+	ReusableSpace &reusable() { return reusable_; }
+	void set_quota(uint8_t percent);
 	void end_claim(uint64_t bytes) { claimed_ -= bytes; }
 	void begin_growth(int backend);
 	void end_growth(int backend);
 	DiskSpace space() const { return DiskSpace::at(storage_); }
-	bool is_full();
+	bool is_full(uint64_t reusable = 0);
 	void make_room();
 	void note_shortage() { last_shortage_ = std::chrono::steady_clock::now(); }
 	bool had_shortage(std::chrono::seconds within) const;
@@ -56,8 +60,10 @@ private:
 
 	/* With mutex_ held. */
 	uint64_t room_of(const DiskSpace &disk) const;
+	uint64_t room_for(const DiskSpace &disk, uint64_t bytes, uint64_t reusable) const;
 	uint64_t needed_room(const DiskSpace &disk, uint64_t bytes);
 
+	bool is_short(uint64_t reusable);
 	void step();
 	void look(const DiskSpace &disk);
 	void cancel_growth(const DiskSpace &disk);
@@ -71,6 +77,7 @@ private:
 	const WalFiles wal_;
 	std::atomic<bool> has_plenty_ = false; /* so much at the last look that writers need not measure */
 	std::atomic<uint64_t> claimed_ = 0;
+	std::atomic<uint8_t> quota_percent_ = 100;
 	std::atomic<Time> last_shortage_ = Time::min();
 
 	std::mutex mutex_;
@@ -91,6 +98,7 @@ private:
 	Time next_refill_{}; /* Time::max() while there is no room for it */
 	logging::Chore refilling_{"reserving disk space"};
 	std::future<void> sending_;
+	ReusableSpace reusable_;
 	scheduling::PeriodicTask task_;
 };
 

@@ -48,9 +48,17 @@ void end_growth(int backend);
 bool is_disk_guarded();
 DiskSpace guarded_disk(); /* all 0 without a guard */
 
-/* Whether new data is refused. require_disk_room() then throws kInsufficientStorage. */
+/* Whether new files are refused. require_disk_room() then throws kInsufficientStorage. */
 bool is_disk_full();
 void require_disk_room();
+
+/* The same for new rows, which can also take the room of deleted ones. A RoomClaim gets only its own collection's. */
+bool lacks_room_for_rows();
+void require_room_for_rows();
+
+/* That room in all collections. It is 0 unless the disk is almost full, or its files take more than the quota. */
+uint64_t reusable_disk_bytes();
+void set_disk_quota(uint8_t percent); /* at most 100, which means none */
 
 /* Before work that must succeed on a full disk. It draws on the reserve if that is needed. */
 void make_disk_room();

@@ -12,6 +12,11 @@ CREATE FUNCTION relation_memory(
 COMMENT ON FUNCTION relation_memory(regclass) IS
 	'how much of a table or an index is in memory; reads none of its pages';
 
+CREATE FUNCTION relation_free_bytes(relation regclass) RETURNS bigint
+	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
+COMMENT ON FUNCTION relation_free_bytes(regclass) IS
+	'the room for new rows within the file of a table or an index, as of its last vacuum';
+
 CREATE FUNCTION reuse_buffers(relation regclass) RETURNS boolean
 	AS 'MODULE_PATHNAME' LANGUAGE C VOLATILE STRICT;
 COMMENT ON FUNCTION reuse_buffers(regclass) IS

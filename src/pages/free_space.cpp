@@ -27,4 +27,19 @@ void record_free_page(Relation index, BlockNumber block)
 	FreeSpaceMapVacuumRange(index, block, block + 1);
 }
 
+/* TOAST keeps a table's rows below a quarter of a page. Our indexes have larger ones. */
+int64 reusable_bytes(Relation relation)
+{
+	const bool is_index = relation->rd_rel->relkind == RELKIND_INDEX;
+	const Size kept = is_index ? 0 : RelationGetTargetPageFreeSpace(relation, HEAP_DEFAULT_FILLFACTOR);
+	const Size least = kept + (is_index ? BLCKSZ / 2 : BLCKSZ / 4);
+	int64 bytes = 0;
+	for (BlockNumber block = 0, end = RelationGetNumberOfBlocks(relation); block < end; block++) {
+		CHECK_FOR_INTERRUPTS();
+		if (const Size room = GetRecordedFreeSpace(relation, block); room >= least)
+			bytes += static_cast<int64>(room - kept);
+	}
+	return bytes;
+}
+
 } /* namespace vecext::pages */

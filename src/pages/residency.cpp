@@ -1,5 +1,5 @@
 /*
- * residency.cpp: see residency.h. The SQL function relation_memory() is here too.
+ * residency.cpp: see residency.h. The SQL functions relation_memory() and relation_free_bytes() are here too.
  */
 #include "pages/residency.h"
 
@@ -12,6 +12,7 @@ extern "C" {
 #include "utils/builtins.h"
 }
 
+#include "pages/free_space.h"
 #include "pages/kernel_cache.h"
 #include "pages/placed_files.h"
 #include "pg/storage/buffer_pool.h"
@@ -51,12 +52,17 @@ bool awaits_loader(Relation relation)
 		   (placed.state == LoadState::kDue || placed.state == LoadState::kLoading);
 }
 
-Datum memory_of(Relation relation, TupleDesc descriptor)
+void require_owner_or_monitor(Relation relation)
 {
 	if (!pg::object_ownercheck_relation(RelationGetRelid(relation)) &&
 		!has_privs_of_role(GetUserId(), ROLE_PG_READ_ALL_STATS))
 		aclcheck_error(ACLCHECK_NOT_OWNER, get_relkind_objtype(relation->rd_rel->relkind),
 					   RelationGetRelationName(relation));
+}
+
+Datum memory_of(Relation relation, TupleDesc descriptor)
+{
+	require_owner_or_monitor(relation);
 	const Residency residency = find_residency(relation);
 	Datum values[1 + kMemoryColumns] = {Int64GetDatum(int64{residency.blocks} * BLCKSZ)};
 	bool nulls[1 + kMemoryColumns] = {};
@@ -125,4 +131,15 @@ VECEXT_FUNCTION(relation_memory)
 	const Datum result = vecext::pages::memory_of(relation, descriptor);
 	relation_close(relation, AccessShareLock);
 	PG_RETURN_DATUM(result);
+}
+
+VECEXT_FUNCTION(relation_free_bytes)
+{
+	Relation relation = try_relation_open(PG_GETARG_OID(0), AccessShareLock);
+	if (relation == nullptr)
+		PG_RETURN_NULL();
+	vecext::pages::require_owner_or_monitor(relation);
+	const int64 bytes = vecext::pages::has_readable_file(relation) ? vecext::pages::reusable_bytes(relation) : 0;
+	relation_close(relation, AccessShareLock);
+	PG_RETURN_INT64(bytes);
 }

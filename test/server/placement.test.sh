@@ -68,6 +68,14 @@ is "$(buffered large_v)" "$(sql "SELECT count(*) * 8192 FROM pg_buffercache
 	WHERE relfilenode = pg_relation_filenode('large_v') AND relforknumber = 0")" "pg_buffercache agrees"
 is "$(sql "SELECT relation_memory(0) IS NULL, (relation_memory('pg_tables')).bytes")" "t|0" "what has no file has no bytes"
 sql "CREATE ROLE stranger"
+sql "CREATE TABLE halved WITH (fillfactor = 80) AS SELECT generate_series(1, 20000) AS id; DELETE FROM halved WHERE id <= 10000"
+free_share() {
+	sql "VACUUM halved"
+	sql "SELECT round(relation_free_bytes('halved')::numeric / pg_relation_size('halved'), 1)"
+}
+becomes 0.4 "deleted rows leave free bytes, and the fillfactor leaves none" free_share
+is "$(sql "SELECT relation_free_bytes(0) IS NULL, relation_free_bytes('pg_tables')")" "t|0" "what has no file has no free bytes"
+is "$(sqlstate "SET ROLE stranger; SELECT relation_free_bytes('halved')")" 42501 "a stranger does not see them"
 is "$(sqlstate "SET ROLE stranger; SELECT relation_memory('large')")" 42501 "only the owner may look"
 is "$(sqlstate "SET ROLE stranger; SELECT reuse_buffers('large')")" 42501 "only a reader may reuse buffers"
 

@@ -3,6 +3,7 @@
  */
 #include "collection/limits/quota.h"
 
+#include <algorithm>
 #include <string>
 
 #include "model/error.h"
@@ -33,6 +34,14 @@ constexpr Resource kDisk = {"Disk", "capacity", "disk", "max_disk_usage_percent"
 						   "` in the global quota config.");
 }
 
+/* Deleted points must count as free from where a refusal would end. */
+void announce_to_guard(const model::QuotaConfig &config)
+{
+	const int margin = config.release_margin_percent.value_or(model::QuotaConfig::kDefaultReleaseMargin);
+	const int percent = config.enabled && config.max_disk_usage_percent ? *config.max_disk_usage_percent - margin : 100;
+	postgres::set_disk_quota(static_cast<uint8_t>(std::clamp(percent, 0, 100)));
+}
+
 } /* namespace */
 
 bool quota_exceeded(Percent used, Percent maximum, uint8_t margin, bool before)
@@ -45,6 +54,7 @@ bool quota_exceeded(Percent used, Percent maximum, uint8_t margin, bool before)
 Quota::Quota(const model::QuotaConfig &config, Measure measure)
 	: measure_(std::move(measure)), enabled_(config.enabled), config_(config)
 {
+	announce_to_guard(config);
 }
 
 model::QuotaConfig Quota::config() const
@@ -60,6 +70,7 @@ void Quota::set_config(const model::QuotaConfig &config)
 	exceeded_ = {};
 	measured_ = {};
 	enabled_ = config.enabled;
+	announce_to_guard(config);
 }
 
 model::QuotaUsage Quota::usage()
@@ -71,7 +82,7 @@ model::QuotaUsage Quota::usage()
 
 model::QuotaExceeded Quota::exceeded()
 {
-	const bool is_disk_full = postgres::is_disk_full();
+	const bool is_disk_full = postgres::lacks_room_for_rows();
 	if (!enabled_)
 		return {.disk_usage = is_disk_full};
 	const std::lock_guard lock(mutex_);
@@ -81,7 +92,7 @@ model::QuotaExceeded Quota::exceeded()
 
 void Quota::check_growth()
 {
-	postgres::require_disk_room();
+	postgres::require_room_for_rows();
 	if (!enabled_)
 		return;
 	const std::lock_guard lock(mutex_);

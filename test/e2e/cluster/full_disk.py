@@ -138,6 +138,46 @@ def test_upserts_fill_the_disk(cluster):
     writes_resume(node)
 
 
+def deletions_make_room(nodes, message, rounds):
+    """The newest points stay, so no file can shrink."""
+    node, oldest, newest = nodes[0], 0, 0
+    create(node, "large", shard_number=1, replication_factor=len(nodes), write_consistency_factor=len(nodes))
+
+    def is_written():
+        return upsert(node, "large", newest).status == 200
+
+    for _ in range(rounds):
+        while is_written():
+            newest += 1
+        kept = newest - (newest - oldest) // 5
+        print(f"# deleting {kept - oldest} of {newest - oldest} batches")
+        while message not in str((answer := upsert(node, "large", newest)).body):
+            newest += 1
+        refused(answer)
+        ids = {"points": list(range(oldest * BATCH, kept * BATCH))}
+        node.post("/collections/large/points/delete?wait=true", ids)
+        for _ in range((kept - oldest) // 2):
+            wait_until(is_written, "the room of deleted points")
+            newest += 1
+        oldest = kept
+    for each in nodes:
+        never_crashed(each)
+    node.restart()
+    wait_until(is_written, "that room after a restart")
+
+
+@pytest.mark.parametrize(
+    ("peers", "has_quota", "rounds"),
+    [(1, False, 1), *(pytest.param(n, q, 3, marks=pytest.mark.long) for n in (1, 2) for q in (False, True))],
+)
+def test_deleting_points_ends_the_refusals(cluster, peers, has_quota, rounds):
+    megabytes = (128 if peers == 1 else 320) * (2 if has_quota else 1)
+    nodes = [on_disk(cluster.single(), megabytes).start()] if peers == 1 else two_peers(cluster, megabytes, megabytes)
+    if has_quota:
+        nodes[0].put("/quotas", {"enabled": True, "max_disk_usage_percent": 65})
+    deletions_make_room(nodes, "configured limit" if has_quota else "disk is almost full", rounds)
+
+
 def outlasts_foreign_file(node):
     create(node, "other", 1)
     take_space(node)
