@@ -138,6 +138,14 @@ TEST_F(Gpu, MemoryOfOtherProgramsDoesNotCount)
 	EXPECT_TRUE(process_.failure().ends_with("but the device has 50 MB available")) << process_.failure();
 }
 
+TEST_F(Gpu, ADeviceWithTooFewBuffersIsRefused)
+{
+	setenv("LD_PRELOAD", "build/gpu-unit/libleast_device.so", 1);
+	EXPECT_FALSE(process_.load(uneven_.panels(), kIdly));
+	unsetenv("LD_PRELOAD");
+	EXPECT_TRUE(process_.failure().ends_with("4 storage buffers, but 7 are needed")) << process_.failure();
+}
+
 TEST_F(Gpu, AStoppedProgramIsKilled)
 {
 	GpuProcess::Options options = on_device("stop at once");

@@ -1,0 +1,10 @@
+/* least_device.cpp: a library for LD_PRELOAD. Each device binds only as many buffers as Vulkan 1.3 guarantees. */
+#include <dlfcn.h>
+#include <vulkan/vulkan.h>
+
+/* NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name): Vulkan's names have another style */
+void vkGetPhysicalDeviceProperties(VkPhysicalDevice device, VkPhysicalDeviceProperties *properties)
+{
+	reinterpret_cast<PFN_vkGetPhysicalDeviceProperties>(dlsym(RTLD_NEXT, __func__))(device, properties);
+	properties->limits.maxPerStageDescriptorStorageBuffers = 4;
+}
