@@ -6,6 +6,7 @@
 
 #include "collection/collection.h"
 #include "collection/query/execute.h"
+#include "collection/query/found_memory.h"
 #include "collection/query/grouping/group_lookup.h"
 #include "collection/query/grouping/group_search.h"
 #include "model/error.h"
@@ -78,6 +79,7 @@ void select(const ShardReads &reads, const shard::Selection &selection, std::vec
 		std::erase_if(group.hits, [&](const ScoredPoint &hit) { return !records.contains(hit.id); });
 		for (ScoredPoint &hit : group.hits) {
 			const model::Record &record = records.at(hit.id);
+			scheduling::charge_answer(memory_of(record, 1)); /* a point can be in any number of groups */
 			hit.payload = record.payload;
 			hit.vectors = record.vectors;
 		}

@@ -35,6 +35,7 @@ struct NodeSettings {
 	bool resharding_enabled = false, drives_resharding = false;
 	model::UpkeepSettings upkeep;
 	model::Memory most_memory = model::Memory::kPinned; /* that an index gets */
+	uint64_t memory_limit = uint64_t{16} << 30;         /* of the machine or container, in bytes */
 	SqlAccess sql;
 	std::shared_ptr<postgres::Pool> api_pool; /* of postgres/api_role.h; null: no table is attached */
 };

@@ -58,6 +58,7 @@ public:
 	model::ClusterState state() const;
 	ChangeRules rules() const;
 	model::PeerId peer_id() const { return context_.settings.peer_id; }
+	uint64_t memory_limit() const { return context_.settings.memory_limit; }
 	const model::UpkeepSettings &upkeep() const { return context_.settings.upkeep; }
 	Catalog &catalog() const { return *context_.catalog; }
 	postgres::Pool &pool() const { return *context_.pool; }

@@ -247,7 +247,7 @@ void LocalPeer::serve(peer::Network &network)
 	});
 	network.serve(kDependentsMethod, peer::Pool::kStorage,
 				  [this](std::string_view name, const peer::Caller &) { return dependent_object(std::string(name)); });
-	serve_shards(network,
+	serve_shards(network, toc_.memory_limit(),
 				 [this](uint64_t number, const std::string &name, model::Revision revision, model::Deadline deadline) {
 					 return collection_at(number, name, revision, deadline.time);
 				 });

@@ -4,6 +4,7 @@
 #include "dispatch/shard_service.h"
 
 #include "base/scheduling/lanes.h"
+#include "base/scheduling/memory_account.h"
 #include "collection/replica_service.h"
 #include "peer/network.h"
 #include "shard/wire/inspection_wire.h"
@@ -21,15 +22,22 @@ void enter_peer_lane(const char *kind, const std::string &name, model::Deadline 
 	scheduling::Worker::enter_lane(kind + (" of collection `" + name + "`"), deadline.time);
 }
 
-std::string serve_shard_read(const CollectionAt &find, ServedAs role, std::string_view bytes,
-							 const peer::Caller &caller)
+/* Coordinators hold their own memory while they wait for us. So with one share, two peers could wait for each other. */
+std::shared_ptr<scheduling::MemoryShare> memory_for_peers(uint64_t limit)
 {
-	const shard::ReadCall call = shard::decode_read_call(bytes);
-	const model::Deadline deadline = caller.deadline;
+	return std::shared_ptr<scheduling::MemoryShare>(
+		new scheduling::MemoryShare{scheduling::ByteBudget(limit / 8), limit / 512, limit / 4});
+}
+
+std::string answer_shard_read(const CollectionAt &find, ServedAs role, const shard::ReadCall &call,
+							  model::Deadline deadline)
+{
 	enter_peer_lane("reads", call.target.name, deadline);
 	const auto collection = find(call.target.collection, call.target.name, call.target.revision, deadline);
 	try {
+		const scheduling::MemoryStage found;
 		const auto served = ReplicaService(*collection).read(call, role, deadline);
+		scheduling::charge_answer(found.charged() / scheduling::kFoundCopies); /* the message is one more copy */
 		scheduling::Worker::leave_lane(true);
 		return shard::encode_read_reply(served.result, served.points);
 	} catch (const shard::NotLeader &refusal) {
@@ -45,6 +53,18 @@ std::string lane_of_update(const shard::UpdateCall &call)
 	if (call.reservation && call.reservation->kind == shard::Reservation::kTake)
 		return "reservations in shard " + std::to_string(call.target.shard);
 	return call.reservation || model::commit_of(call.operation) != 0 ? "commits" : "updates";
+}
+
+std::string serve_shard_read(const std::shared_ptr<scheduling::MemoryShare> &memory, const CollectionAt &find,
+							 ServedAs role, std::string_view bytes, const peer::Caller &caller)
+{
+	const shard::ReadCall call = shard::decode_read_call(bytes);
+	scheduling::MemoryAccount account(*memory, call.target.name);
+	account.limit_waits(caller.deadline.time);
+	std::string reply;
+	scheduling::within_memory(scheduling::RequestKind::kRead,
+							  [&] { reply = answer_shard_read(find, role, call, caller.deadline); });
+	return reply;
 }
 
 std::string serve_shard_update(const CollectionAt &find, std::string_view bytes, const peer::Caller &caller)
@@ -75,12 +95,14 @@ std::string serve_inspection(const CollectionAt &find, std::string_view bytes, c
 
 } /* namespace */
 
-void serve_shards(peer::Network &network, CollectionAt find)
+void serve_shards(peer::Network &network, uint64_t memory_limit, CollectionAt find)
 {
 	using peer::Pool;
-	network.serve(shard::kReadMethod, Pool::kStorage, std::bind_front(serve_shard_read, find, ServedAs::kAnyReplica));
+	const auto memory = memory_for_peers(memory_limit);
+	network.serve(shard::kReadMethod, Pool::kStorage,
+				  std::bind_front(serve_shard_read, memory, find, ServedAs::kAnyReplica));
 	network.serve(shard::kReadConfirmedMethod, Pool::kPeers,
-				  std::bind_front(serve_shard_read, find, ServedAs::kLeader));
+				  std::bind_front(serve_shard_read, memory, find, ServedAs::kLeader));
 	network.serve(shard::kInspectMethod, Pool::kStorage, std::bind_front(serve_inspection, find));
 	network.serve(shard::kUpdateMethod, Pool::kPeers, std::bind_front(serve_shard_update, std::move(find)));
 }

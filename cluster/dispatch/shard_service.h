@@ -29,7 +29,7 @@ namespace vecext::dispatch {
 using CollectionAt = std::function<std::shared_ptr<collection::Collection>(
 	uint64_t collection_number, const std::string &name, model::Revision, model::Deadline)>;
 
-/* `find` is called from many threads until the network is drained. */
-void serve_shards(peer::Network &network, CollectionAt find);
+/* `find` is called from many threads until the network is drained. `memory_limit` is the node's, in bytes. */
+void serve_shards(peer::Network &network, uint64_t memory_limit, CollectionAt find);
 
 } /* namespace vecext::dispatch */

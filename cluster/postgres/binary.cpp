@@ -14,7 +14,7 @@ namespace vecext::postgres {
 
 namespace {
 
-constexpr uint32_t kTextOid = 25, kFloat8Oid = 701, kJsonbOid = 3802;
+constexpr uint32_t kTextOid = 25, kFloat8Oid = 701;
 constexpr char kJsonbVersion = 1;
 constexpr size_t kSparseHeadBytes = 12;
 
@@ -253,20 +253,20 @@ std::string Parameters::add_point_ids(std::span<const model::PointId> ids)
 	return add(std::move(bytes), "point_id[]");
 }
 
+/* As texts, because PostgreSQL keeps the trees of all elements of a jsonb[] until the statement ends. */
 std::string Parameters::add_jsonbs(std::span<const std::string *const> texts)
 {
-	std::string bytes = array_head(kJsonbOid, texts.size());
+	std::string bytes = array_head(kTextOid, texts.size());
 	for (const std::string *text : texts) {
 		if (!text) {
 			put_null(&bytes);
 			continue;
 		}
 		const std::string stored = escape_json(*text);
-		put<int32_t>(&bytes, static_cast<int32_t>(stored.size() + 1));
-		bytes.push_back(kJsonbVersion);
+		put<int32_t>(&bytes, static_cast<int32_t>(stored.size()));
 		bytes.append(stored);
 	}
-	return add(std::move(bytes), "jsonb[]");
+	return add(std::move(bytes), "text[]");
 }
 
 std::string Parameters::add_vectors(std::span<const std::span<const float>> vectors)

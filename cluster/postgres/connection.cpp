@@ -15,6 +15,8 @@
 #include <utility>
 
 #include "base/scheduling/caller.h"
+#include "base/scheduling/memory_account.h"
+#include "postgres/charged_rows.h"
 #include "postgres/hosts.h"
 #include "postgres/own_names.h"
 #include "postgres/session_wait.h"
@@ -376,11 +378,19 @@ Result Connection::receive_pipeline(std::vector<Result> *earlier)
 		lost();
 	flush();
 	Result last(nullptr), failure(nullptr);
+	const auto first_result = [&](size_t command) {
+		if (command != wanted || failure.get() || !scheduling::MemoryAccount::charges_answer())
+			return next_result();
+		try {
+			return receive_charged_rows(
+				connection_.get(), [this] { return next_result(); }, &most_sent_bytes_);
+		} catch (...) {
+			connection_.reset();
+			throw;
+		}
+	};
 	for (size_t command = 1; command <= queued_; command++) {
-		while (true) {
-			Result result = next_result();
-			if (!result.get())
-				break;
+		for (Result result = first_result(command); result.get(); result = next_result()) {
 			if (const auto prepared = preparing_.extract(command);
 				prepared && PQresultStatus(result.get()) != PGRES_COMMAND_OK)
 				drop_statement(prepared.mapped());

@@ -83,7 +83,7 @@ std::optional<PointId> take_next(std::vector<Record> *page, size_t size)
 } /* namespace */
 
 bool Relay::step(const RelayEnds &ends)
-{
+try {
 	model::RelayCursor cursor = cursor_.value_or(model::RelayCursor{UINT64_MAX});
 	const bool has_all_changes = bring_changes(ends, &cursor);
 	cursor_ = cursor;
@@ -93,6 +93,9 @@ bool Relay::step(const RelayEnds &ends)
 		copy_piece(ends, &cursor);
 	cursor_ = cursor;
 	return has_all_changes && !cursor.copy_from;
+} catch (const std::exception &) {
+	piece_ = 1; /* the next points may be too large for the source's memory */
+	throw;
 }
 
 /* The rows are read after the journal, so they are at least as new as the cursor says. */

@@ -17,6 +17,17 @@ namespace {
 constexpr size_t kMostPointsOfMember = 32, kMostMembers = 64;
 constexpr std::chrono::milliseconds kLookAtCaller{100};
 
+/* Such an update may go in several parts, and a group has only one. */
+bool sets_long_payload(const model::UpdateOperation &operation)
+{
+	const auto payload_bytes = [](const auto &request) -> size_t {
+		if constexpr (requires { request.payload; })
+			return request.payload.size();
+		return 0;
+	};
+	return std::visit(payload_bytes, operation) > (64 << 10);
+}
+
 } /* namespace */
 
 /* Filters and guards are read before the transaction, so they would miss the changes of earlier members. */
@@ -25,7 +36,7 @@ CommitQueue::Member::Member(CommitQueue &queue, const UpdateRequest &update, con
 {
 	if (!model::selects_by_filter(request.operation) && !model::guard_of(request.operation))
 		ids_ = model::named_ids(request.operation);
-	if (ids_.size() > kMostPointsOfMember)
+	if (ids_.size() > kMostPointsOfMember || sets_long_payload(request.operation))
 		ids_.clear();
 	std::ranges::sort(ids_);
 }

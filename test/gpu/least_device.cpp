@@ -2,7 +2,6 @@
 #include <dlfcn.h>
 #include <vulkan/vulkan.h>
 
-/* NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name): Vulkan's names have another style */
 void vkGetPhysicalDeviceProperties(VkPhysicalDevice device, VkPhysicalDeviceProperties *properties)
 {
 	reinterpret_cast<PFN_vkGetPhysicalDeviceProperties>(dlsym(RTLD_NEXT, __func__))(device, properties);

@@ -9,6 +9,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "api/common/input_memory.h"
 #include "model/error.h"
 #include "vecext/bm25.h"
 #include "vecext/filter/text_libraries.h"
@@ -83,12 +84,16 @@ model::Vector infer(model::Vector vector, bm25::Role role)
 
 model::Vector infer_for_point(model::Vector vector)
 {
-	return infer(std::move(vector), bm25::Role::kDocument);
+	vector = infer(std::move(vector), bm25::Role::kDocument);
+	charge_vector(vector);
+	return vector;
 }
 
 model::Vector infer_for_query(model::Vector vector)
 {
-	return infer(std::move(vector), bm25::Role::kQuery);
+	vector = infer(std::move(vector), bm25::Role::kQuery);
+	charge_vector(vector);
+	return vector;
 }
 
 } /* namespace vecext::api */

@@ -190,7 +190,7 @@ struct Connection::Stream {
 	std::shared_ptr<Incoming> call = std::make_shared<Incoming>(); /* in kHandled it is the server's; then null */
 	size_t header_bytes = 0;
 	bool has_request_ended = false;
-	scheduling::Pace pace; /* of a large message, once it is admitted */
+	scheduling::Pace pace; /* of a large message, once it is admitted, and then of a large answer */
 	Outgoing outgoing;
 	size_t sent = 0; /* of outgoing.framed */
 
@@ -295,6 +295,7 @@ struct Connection::Callbacks {
 				self.reflect_next(stream);
 			const size_t size = stream.outgoing.framed.copy(reinterpret_cast<char *>(buffer), room, stream.sent);
 			stream.sent += size;
+			stream.pace.count(size);
 			const bool is_last =
 				stream.state == Stream::State::kAnswered && stream.sent == stream.outgoing.framed.size();
 			if (is_last) {
@@ -585,6 +586,8 @@ void Connection::watch_large_messages(Time now)
 	expects_large_ = false;
 	for (const auto &named : streams_) {
 		Stream &stream = *named.second;
+		if (stream.outgoing.claim)
+			watch_large_answer(stream, now);
 		if (!stream.is_large_message())
 			continue;
 		if (stream.pace.lags(now) && offer_.memory->bodies.waiting() > 0)
@@ -593,6 +596,19 @@ void Connection::watch_large_messages(Time now)
 			admit_message(stream);
 	}
 	flush();
+}
+
+/* The reset cannot leave while the socket is full, so the memory is freed here. The library asks a stream that is
+ * being reset for no more data. */
+void Connection::watch_large_answer(Stream &stream, Time now)
+{
+	expects_large_ = true;
+	if (!stream.pace.lags(now) || offer_.memory->running.budget.waiting() == 0)
+		return;
+	require_memory(nghttp2_submit_rst_stream(session_.get(), NGHTTP2_FLAG_NONE, stream.id, NGHTTP2_ENHANCE_YOUR_CALM));
+	std::string().swap(stream.outgoing.framed);
+	stream.sent = 0;
+	stream.outgoing = {GrpcCode::kUnavailable};
 }
 
 void Connection::end_request(Stream &stream)
@@ -626,6 +642,10 @@ void Connection::respond(Stream &stream, Outgoing outgoing)
 	stream.state = Stream::State::kAnswered;
 	stream.call.reset();
 	stream.outgoing = std::move(outgoing);
+	if (stream.outgoing.claim) {
+		stream.pace.start();
+		expects_large_ = true;
+	}
 	if (stream.outgoing.code == GrpcCode::kOk)
 		return begin_response(stream);
 	stream.outgoing.text = status_message(stream.outgoing.text);

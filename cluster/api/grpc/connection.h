@@ -61,9 +61,10 @@ struct Incoming {
 
 struct Outgoing {
 	GrpcCode code = GrpcCode::kOk;
-	std::string text{}, retry_after{};    /* of an error */
-	std::string framed{};                 /* of a success */
-	std::string_view http_status = "200"; /* static storage */
+	std::string text{}, retry_after{};                      /* of an error */
+	std::string framed{};                                   /* of a success */
+	std::string_view http_status = "200";                   /* static storage */
+	std::shared_ptr<scheduling::ByteBudget::Claim> claim{}; /* of a large answer */
 };
 
 /* A call's message without prefix and compression: a view into `framed` or `buffer`. Else `refusal` says why. */
@@ -109,7 +110,7 @@ public:
 	void drain();
 
 	/* Closes it if it has been silent from its start, or if it has ended. Closing makes the socket ready.
- * Also admits or refuses the large messages that are on their way. */
+ * Also admits or refuses the large messages that are on their way, and ends large answers that are not read. */
 	void watch(Time now);
 	void close();
 
@@ -129,6 +130,7 @@ private:
 	void begin_call(Stream &stream);
 	void take_bytes(Stream &stream, std::string_view bytes);
 	void admit_message(Stream &stream);
+	void watch_large_answer(Stream &stream, Time now);
 	void watch_large_messages(Time now);
 	void end_request(Stream &stream);
 	void respond(Stream &stream, Outgoing outgoing);

@@ -6,6 +6,7 @@
 #include <ctime>
 #include <limits>
 
+#include "api/common/input_memory.h"
 #include "api/grpc/decode.h"
 #include "vecext/arena.h"
 #include "vecext/filter/filter.h"
@@ -31,6 +32,7 @@ Match values_of(std::vector<List> Match::*place_of_list, const auto &list, const
 {
 	if (static_cast<size_t>(list.size()) > FilterLimits::kListValues)
 		place.malformed("more than " + std::to_string(FilterLimits::kListValues) + " values");
+	charge_items(static_cast<size_t>(list.size()));
 	Match match;
 	(match.*place_of_list).assign(list.begin(), list.end());
 	return match;
@@ -208,6 +210,7 @@ model::NestedCondition decode_nested(const pb::NestedCondition &message, const P
 
 model::Condition decode_one(const pb::Condition &condition, const Place &place, Progress &progress)
 {
+	charge_clause();
 	if (++progress.conditions > FilterLimits::kConditions)
 		place.malformed("more than " + std::to_string(FilterLimits::kConditions) + " conditions in a filter");
 	const Place here = place.in("condition_one_of");

@@ -4,6 +4,7 @@
  */
 #include <cmath>
 
+#include "api/common/input_memory.h"
 #include "api/grpc/decode.h"
 #include "model/json_writer.h"
 
@@ -29,7 +30,7 @@ void append_value(model::JsonWriter &out, const pb::Value &value)
 	case pb::Value::kDoubleValue:
 		if (!std::isfinite(value.double_value()))
 			unconvertible("cannot convert to json number");
-		out.payload_float(value.double_value());
+		write_charged_float(value.double_value(), out);
 		return;
 	case pb::Value::kIntegerValue:
 		out.integer(value.integer_value());
@@ -58,14 +59,14 @@ model::Payload decode_payload(const PayloadMap &payload, const Place &)
 {
 	model::JsonWriter text;
 	append_object(text, payload);
-	return text.take();
+	return charged_json(text);
 }
 
 model::JsonText decode_json(const pb::Value &value, const Place &)
 {
 	model::JsonWriter text;
 	append_value(text, value);
-	return text.take();
+	return charged_json(text);
 }
 
 } /* namespace vecext::api::grpc */

@@ -1,6 +1,7 @@
 /*
  * decode_query.cpp: the universal query.
  */
+#include "api/common/input_memory.h"
 #include "api/grpc/decode_parts.h"
 #include "model/query_limits.h"
 
@@ -162,6 +163,7 @@ std::vector<model::Prefetch> decode_prefetches(const google::protobuf::RepeatedP
 template <class Message, class Request>
 void decode_common(const Message &message, const Place &place, int depth, Request &request)
 {
+	charge_clause();
 	request.prefetch = decode_prefetches(message.prefetch(), place.in("prefetch"), depth);
 	if (message.has_query())
 		request.query = decode_variant(message.query(), place.in("query"));

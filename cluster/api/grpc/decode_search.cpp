@@ -2,6 +2,7 @@
  * decode_search.cpp: the older search, recommend and discover calls, as queries.
  */
 #include "api/common/inference.h"
+#include "api/common/input_memory.h"
 #include "api/common/older_searches.h"
 #include "api/grpc/decode_parts.h"
 
@@ -116,8 +117,10 @@ template <class List, class Decode>
 std::vector<model::QueryRequest> each(const List &list, const Place &place, Decode decode)
 {
 	std::vector<model::QueryRequest> requests;
-	for (const auto &message : list)
+	for (const auto &message : list) {
+		charge_clause();
 		requests.push_back(decode(message, place.at(requests.size())));
+	}
 	return requests;
 }
 

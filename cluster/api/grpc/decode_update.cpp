@@ -3,6 +3,7 @@
  * single requests under the same names, so that one function serves both. An operation
  * on no points is refused where it is carried out: in a batch, those before it stay.
  */
+#include "api/common/input_memory.h"
 #include "api/grpc/decode_parts.h"
 #include "model/error.h"
 #include "api/common/vector_rules.h"
@@ -138,6 +139,7 @@ template <class Removal> Removal older_removal(const pb::PointsSelector &selecto
 
 model::UpdateOperation decode_operation(const Operation &operation, const Place &place)
 {
+	charge_clause();
 	switch (operation.operation_case()) {
 	case Operation::kUpsert:
 		return upsert(operation.upsert(), place.in("upsert"));

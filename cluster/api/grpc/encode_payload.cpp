@@ -14,9 +14,12 @@ namespace {
 using simdjson::dom::element;
 using simdjson::dom::element_type;
 
-element parsed(const std::string &json)
+/* A parser never shrinks, so a long text goes to `own`. */
+element parsed(const std::string &json, simdjson::dom::parser &own)
 {
-	thread_local simdjson::dom::parser parser;
+	constexpr size_t kLongText = 64 << 10;
+	thread_local simdjson::dom::parser kept;
+	simdjson::dom::parser &parser = json.size() > kLongText ? own : kept;
 	const bool copy = json.capacity() - json.size() < simdjson::SIMDJSON_PADDING;
 	element root;
 	if (parser.parse(json.data(), json.size(), copy).get(root))
@@ -73,15 +76,17 @@ void encode_value(element value, pb::Value *out)
 
 void encode_payload(const model::Payload &payload, PayloadMap *out)
 {
+	simdjson::dom::parser parser;
 	simdjson::dom::object object;
-	if (parsed(payload).get(object))
+	if (parsed(payload, parser).get(object))
 		throw model::internal("a stored payload is not an object");
 	encode_fields(object, out);
 }
 
 void encode_json(const model::JsonText &json, pb::Value *out)
 {
-	encode_value(parsed(json), out);
+	simdjson::dom::parser parser;
+	encode_value(parsed(json, parser), out);
 }
 
 } /* namespace vecext::api::grpc */

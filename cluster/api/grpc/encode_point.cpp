@@ -1,9 +1,12 @@
 /*
  * encode_point.cpp: points and what reads return.
  */
+#include <algorithm>
 #include <map>
 
 #include "api/grpc/encode.h"
+#include "base/scheduling/memory_account.h"
+#include "model/error.h"
 
 namespace vecext::api::grpc {
 
@@ -17,6 +20,7 @@ void encode_vector(const model::Vector &vector, pb::VectorOutput *out)
 		out->mutable_sparse()->mutable_indices()->Add(sparse->indices.begin(), sparse->indices.end());
 		out->mutable_sparse()->mutable_values()->Add(sparse->values.begin(), sparse->values.end());
 	} else if (const auto *multi = std::get_if<model::MultiVector>(&vector)) {
+		scheduling::charge_answer(2 * sizeof(pb::DenseVector) * multi->values.size() / std::max(multi->dimension, 1u));
 		pb::MultiDenseVector *rows = out->mutable_multi_dense();
 		const float *end = multi->values.data() + multi->values.size();
 		for (const float *row = multi->values.data(); row < end; row += multi->dimension)
@@ -32,12 +36,31 @@ void encode_order_value(const model::OrderValue &value, pb::OrderValue *out)
 		out->set_float_(std::get<double>(value));
 }
 
+/* Values take up to thirty times as much as their text. So a large answer keeps them serialized, as unknown fields,
+ * which are the same bytes to the client. */
+template <class Message> void encode_found_payload(const model::Payload &payload, Message *out)
+{
+	constexpr uint64_t kValueBytes = 96;
+	if (!scheduling::MemoryAccount::has_large_answer()) {
+		scheduling::charge_answer(kValueBytes * scheduling::count_json_values(payload));
+		return encode_payload(payload, out->mutable_payload());
+	}
+	scheduling::charge_json_tree(payload);
+	google::protobuf::Arena arena;
+	Message *part = google::protobuf::Arena::CreateMessage<Message>(&arena);
+	encode_payload(payload, part->mutable_payload());
+	const std::string bytes = part->SerializePartialAsString();
+	scheduling::charge_answer(std::max(2 * bytes.size(), payload.size()) - payload.size());
+	if (!out->GetReflection()->MutableUnknownFields(out)->ParseFromString(bytes))
+		throw model::internal("a payload cannot be serialized");
+}
+
 /* What records and scored points share. */
 template <class Point, class Message> void encode_rest(const Point &point, Message *out)
 {
 	encode(point.id, out->mutable_id());
 	if (point.payload)
-		encode_payload(*point.payload, out->mutable_payload());
+		encode_found_payload(*point.payload, out);
 	if (point.vectors)
 		encode(*point.vectors, out->mutable_vectors());
 	if (point.shard_key)

@@ -19,6 +19,7 @@
 #include "api/grpc/unknown_numbers.h"
 #include "audit/visit.h"
 #include "auth/access.h"
+#include "base/scheduling/memory_account.h"
 #include "model/query.h"
 #include "model/usage.h"
 
@@ -41,7 +42,7 @@ struct Method {
 	std::function<const google::protobuf::Message *(const Call &, std::string_view, google::protobuf::Arena &)> handle;
 };
 
-/* Throws kMalformed. */
+/* Throws kMalformed. What the message's arena takes is charged to the request. */
 void parse(google::protobuf::Message &message, std::string_view bytes);
 
 /* Throws kValidation for a name that no collection can have. */
@@ -74,6 +75,9 @@ template <class Request, class Response, class Work> Method unary(std::string_vi
 				parse(*request, bytes);
 				if (call.request)
 					*call.request = request;
+				if constexpr (requires { request->timeout(); })
+					if (scheduling::MemoryAccount *account = scheduling::MemoryAccount::current())
+						account->limit_waits(request->timeout());
 				if constexpr (requires { request->collection_name(); }) {
 					call.collection = request->collection_name();
 					check_collection_name(request->collection_name());

@@ -3,6 +3,7 @@
  */
 #include "api/grpc/place.h"
 
+#include "api/common/input_memory.h"
 #include "model/error.h"
 
 namespace vecext::api::grpc {
@@ -10,6 +11,12 @@ namespace vecext::api::grpc {
 void unconvertible(const std::string &text)
 {
 	throw model::Error(model::ErrorKind::kMalformed, text);
+}
+
+Place Place::at(size_t index) const
+{
+	charge_items(1);
+	return Place(*this, {}, static_cast<int64_t>(index));
 }
 
 std::string Place::path() const

@@ -33,7 +33,7 @@ public:
 	explicit Place(Violations &violations) : violations_(violations) {}
 
 	Place in(std::string_view field) const { return Place(*this, field, -1); }
-	Place at(size_t index) const { return Place(*this, {}, static_cast<int64_t>(index)); }
+	Place at(size_t index) const; /* charged to the request */
 	std::string path() const;
 
 	void violation(const std::string &text) const { violations_.add(*this, text); }

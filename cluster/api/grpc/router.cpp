@@ -5,6 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "api/common/input_memory.h"
 #include "api/grpc/call_trace.h"
 #include "base/scheduling/caller.h"
 #include "model/error.h"
@@ -98,7 +99,19 @@ Reply Router::answer(const Method &method, const Metadata &metadata, const model
 	const scheduling::Caller caller(access.claims());
 	const Call call{access, patience, start, collection, metadata.affinity, request, &visit};
 	try {
-		return {GrpcCode::kOk, "", "", method.handle(call, bytes, arena)};
+		Reply reply;
+		scheduling::within_memory(request_kind(method.need), [&] {
+			try {
+				reply.response = method.handle(call, bytes, arena);
+			} catch (const model::Error &) {
+				if (scheduling::MemoryAccount::has_run_out()) { /* it must not wait with its messages */
+					*request = nullptr;
+					arena.Reset();
+				}
+				throw;
+			}
+		});
+		return reply;
 	} catch (const model::Error &error) {
 		visit.fail(collection, error);
 		throw;

@@ -22,6 +22,7 @@
 #include "api/grpc/connection.h"
 #include "api/grpc/framing.h"
 #include "api/http/listener.h"
+#include "base/scheduling/memory_account.h"
 #include "base/scheduling/update_turns.h"
 
 namespace vecext::api::grpc {
@@ -278,10 +279,10 @@ private:
 	Outgoing handle(const Incoming &call) const
 	{
 		scheduling::Worker::Request running([&call] { return &call.gone; }, call.since);
-		std::unique_ptr<scheduling::ByteBudget::Claim> decoding;
+		scheduling::MemoryAccount account(offer_.memory->running, likely_collection(call));
+		account.limit_waits(call.deadline);
 		try {
-			decoding = offer_.memory->await_decoding(most_unpacked_bytes(call, offer_.max_message_bytes),
-													 likely_collection(call));
+			account.reserve_for_body(most_unpacked_bytes(call, offer_.max_message_bytes));
 		} catch (const model::Error &error) {
 			return {grpc_code(error.kind()), error.what()};
 		}
@@ -297,7 +298,11 @@ private:
 		Reply reply =
 			router_->handle(call.method, metadata_of(call), {call.deadline, &call.gone}, request.message, arena);
 		running.has_succeeded = reply.code == GrpcCode::kOk;
-		return packed(outgoing_of(std::move(reply)), call.headers);
+		Outgoing outgoing = outgoing_of(std::move(reply));
+		arena.Reset();
+		outgoing = packed(std::move(outgoing), call.headers);
+		outgoing.claim = account.close(outgoing.framed.size());
+		return outgoing;
 	}
 
 	/* ---- the thread in front ---- */

@@ -40,6 +40,60 @@ void set_input(z_stream &stream, std::string_view text)
 	stream.avail_in = static_cast<uInt>(text.size());
 }
 
+class Deflater {
+public:
+	explicit Deflater(Coding coding)
+	{
+		if (deflateInit2(&stream_, kLevel, Z_DEFLATED, coding == Coding::kGzip ? kGzipWindow : kZlibWindow, 8,
+						 Z_DEFAULT_STRATEGY) != Z_OK)
+			throw std::bad_alloc();
+	}
+	~Deflater() { deflateEnd(&stream_); }
+	Deflater(const Deflater &) = delete;
+	Deflater &operator=(const Deflater &) = delete;
+
+	std::string run(std::string_view text, int flush)
+	{
+		set_input(stream_, text);
+		std::string out;
+		out.reserve(deflateBound(&stream_, text.size()) + 16); /* with room for a frame; only touched pages count */
+		std::array<char, 65536> chunk;
+		do {
+			stream_.next_out = reinterpret_cast<Bytef *>(chunk.data());
+			stream_.avail_out = chunk.size();
+			if (deflate(&stream_, flush) == Z_STREAM_ERROR)
+				throw std::runtime_error("zlib: the stream is inconsistent");
+			out.append(chunk.data(), chunk.size() - stream_.avail_out);
+		} while (stream_.avail_out == 0);
+		return out;
+	}
+
+private:
+	z_stream stream_{};
+};
+
+class CompressedSource final : public files::Source {
+public:
+	CompressedSource(std::shared_ptr<files::Source> plain, Coding coding) : plain_(std::move(plain)), deflater_(coding)
+	{
+	}
+
+	/* Each block is flushed, because an empty one would end a chunked body. */
+	bool next(std::string *block) override
+	{
+		if (!plain_)
+			return false;
+		if (!plain_->next(block))
+			plain_.reset();
+		*block = plain_ ? deflater_.run(*block, Z_SYNC_FLUSH) : deflater_.run("", Z_FINISH);
+		return true;
+	}
+
+private:
+	std::shared_ptr<files::Source> plain_;
+	Deflater deflater_;
+};
+
 class Inflater {
 public:
 	explicit Inflater(int window)
@@ -138,20 +192,12 @@ Coding preferred_coding(std::string_view accept_encoding)
 
 std::string compress(std::string_view text, Coding coding)
 {
-	z_stream stream{};
-	if (deflateInit2(&stream, kLevel, Z_DEFLATED, coding == Coding::kGzip ? kGzipWindow : kZlibWindow, 8,
-					 Z_DEFAULT_STRATEGY) != Z_OK)
-		throw std::bad_alloc();
-	std::string out(deflateBound(&stream, text.size()), '\0');
-	set_input(stream, text);
-	stream.next_out = reinterpret_cast<Bytef *>(out.data());
-	stream.avail_out = static_cast<uInt>(out.size());
-	const int status = deflate(&stream, Z_FINISH);
-	out.resize(out.size() - stream.avail_out);
-	deflateEnd(&stream);
-	if (status != Z_STREAM_END)
-		throw std::runtime_error("zlib: the output does not fit its bound");
-	return out;
+	return Deflater(coding).run(text, Z_FINISH);
+}
+
+std::shared_ptr<files::Source> compressed_source(std::shared_ptr<files::Source> plain, Coding coding)
+{
+	return std::make_shared<CompressedSource>(std::move(plain), coding);
 }
 
 uint64_t most_plain_bytes(std::string_view compressed, Coding coding, uint64_t limit)

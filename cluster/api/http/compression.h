@@ -4,9 +4,12 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+
+#include "base/files/bytes.h"
 
 namespace vecext::api::http {
 
@@ -19,6 +22,7 @@ std::optional<Coding> coding_of(std::string_view name);
 Coding preferred_coding(std::string_view accept_encoding);
 
 std::string compress(std::string_view text, Coding coding);
+std::shared_ptr<files::Source> compressed_source(std::shared_ptr<files::Source> plain, Coding coding);
 
 enum class Inflate : uint8_t { kDone, kCorrupt, kTooLarge };
 

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <limits>
 #include <utility>
 
@@ -16,6 +17,7 @@
 #include "api/http/compression.h"
 #include "api/http/listener.h"
 #include "api/http/server.h"
+#include "base/scheduling/memory_account.h"
 
 namespace vecext::api::http {
 
@@ -44,16 +46,26 @@ std::string_view collection_in_path(std::string_view path)
 	return path.substr(0, path.find('/'));
 }
 
+/* In seconds, or 0. The handler refuses what is no number. */
+uint64_t timeout_in_query(std::string_view query)
+{
+	constexpr std::string_view kName = "timeout=";
+	uint64_t seconds = 0;
+	for (size_t at = query.find(kName); at != std::string_view::npos; at = query.find(kName, at + 1))
+		if (at == 0 || query[at - 1] == '&')
+			std::from_chars(query.data() + at + kName.size(), query.data() + query.size(), seconds);
+	return seconds;
+}
+
 /* Waits for memory, and puts the plain text of a compressed body into its place; a Response says why not. */
-std::optional<Response> decode_body(Request &request, const ServerOptions &options,
-									std::unique_ptr<scheduling::ByteBudget::Claim> *claim)
+std::optional<Response> decode_body(Request &request, const ServerOptions &options, scheduling::MemoryAccount &account)
 {
 	const uint64_t limit = options.max_body_bytes;
 	const std::optional<Coding> coding = coding_of(request.header("content-encoding"));
 	if (!coding)
 		return refusal(415, "Unsupported content encoding: only gzip and deflate are understood");
 	const uint64_t plain_bytes = most_plain_bytes(request.body, *coding, limit);
-	*claim = options.memory->await_decoding(plain_bytes, collection_in_path(request.path));
+	account.reserve_for_body(plain_bytes);
 	if (*coding == Coding::kIdentity)
 		return std::nullopt;
 	if (request.upload)
@@ -367,11 +379,13 @@ Response Session::answer(Request &request)
 		return preflight(request);
 	try {
 		scheduling::Worker::Request running([this] { return watch_client(); }, request.waits_since, descriptor());
-		std::unique_ptr<scheduling::ByteBudget::Claim> decoding;
-		if (std::optional<Response> refused = decode_body(request, options_, &decoding))
+		scheduling::MemoryAccount account(options_.memory->running, collection_in_path(request.path));
+		account.limit_waits(timeout_in_query(request.query));
+		if (std::optional<Response> refused = decode_body(request, options_, account))
 			return *std::move(refused);
 		Response response = endpoint_.handler(request);
 		running.has_succeeded = response.status < 400;
+		answer_claim_ = account.close(response.source ? UINT64_MAX : 2 * response.body.size());
 		return response;
 	} catch (const model::Error &error) {
 		return refusal(http_status(error.kind()), error.what());
@@ -399,7 +413,8 @@ void Session::begin_answer(Response response, const Request &request)
 	is_chunked_ = lacks_length && version_ != 10;
 	head_ = version_ == 10 ? "HTTP/1.0 " : "HTTP/1.1 ";
 	head_.append(std::to_string(response.status)).append(" ").append(status_text(response.status)).append("\r\n");
-	if (response.body.size() >= options_.compress_from_bytes)
+	if (response.body.size() >= options_.compress_from_bytes ||
+		(lacks_length && response.content_type == "application/json"))
 		compress_body(response, request);
 	if (!response.content_type.empty())
 		append_field(head_, "Content-Type", response.content_type);
@@ -421,6 +436,8 @@ void Session::begin_answer(Response response, const Request &request)
 		head_ += body_;
 		body_.clear();
 	}
+	if (answer_claim_)
+		answer_pace_.start();
 	written_ = 0;
 	phase_ = Phase::kWriting;
 }
@@ -445,7 +462,10 @@ void Session::compress_body(Response &response, const Request &request)
 	const Coding coding = preferred_coding(request.header("accept-encoding"));
 	if (coding == Coding::kIdentity || !has_body(response.status))
 		return;
-	response.body = compress(response.body, coding);
+	if (response.source)
+		response.source = compressed_source(std::move(response.source), coding);
+	else
+		response.body = compress(response.body, coding);
 	append_field(head_, "Content-Encoding", coding == Coding::kGzip ? "gzip" : "deflate");
 }
 
@@ -464,6 +484,7 @@ Session::Next Session::write()
 			return writing_ ? Wait::kWrite : Wait::kRead;
 		}
 		written_ += sent.bytes;
+		answer_pace_.count(sent.bytes);
 	}
 	writing_ = false;
 	return source_ ? take_block() : end_answer();
@@ -492,6 +513,8 @@ Session::Next Session::take_block()
 Session::Next Session::end_answer()
 {
 	std::string().swap(body_); /* an assignment would keep its memory */
+	answer_pace_.stop();
+	answer_claim_.reset();
 	if (!keep_alive_) {
 		begin_end();
 		return std::nullopt;
@@ -554,7 +577,8 @@ void Session::watch(Clock::time_point now)
 	const auto is_silent = [this] { return !is_ready(descriptor(), writing_ ? POLLOUT : POLLIN); };
 	if (now.time_since_epoch().count() >= deadline_ && waits_for_many_ && is_silent())
 		become_ready_at(1);
-	if (now.time_since_epoch().count() >= deadline_ && is_silent()) {
+	const bool holds_others_up = writing_ && answer_pace_.lags(now) && options_.memory->running.budget.waiting() > 0;
+	if ((now.time_since_epoch().count() >= deadline_ || holds_others_up) && is_silent()) {
 		expired_ = true;
 		shutdown(descriptor(), SHUT_RDWR);
 	} else if (pace_.lags(now) && options_.memory->bodies.waiting() > 0 && is_silent()) {

@@ -91,8 +91,9 @@ private:
 	const Endpoint &endpoint_;
 	const std::atomic<bool> &draining_;
 	Socket socket_;
-	std::optional<scheduling::ByteBudget::Claim> claim_; /* of a large body, until its answer */
-	scheduling::Pace pace_;
+	std::optional<scheduling::ByteBudget::Claim> claim_;          /* of a large body, until its answer */
+	std::shared_ptr<scheduling::ByteBudget::Claim> answer_claim_; /* of a large answer, until it is sent */
+	scheduling::Pace pace_, answer_pace_;
 	RequestReader reader_;
 	Phase phase_;
 	Request request_;                       /* that is to be handled */

@@ -4,6 +4,7 @@
  */
 #include <algorithm>
 
+#include "api/common/input_memory.h"
 #include "api/rest/decode.h"
 #include "model/error.h"
 #include "vecext/arena.h"
@@ -202,6 +203,7 @@ model::NestedCondition decode_nested(const Node &node, Progress &progress)
 
 model::Condition decode_condition(const Node &node, Progress &progress)
 {
+	charge_clause();
 	if (++progress.conditions > FilterLimits::kConditions)
 		node.malformed("more than " + std::to_string(FilterLimits::kConditions) + " conditions in a filter");
 	if (node.has("key"))

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "api/common/inference.h"
+#include "api/common/input_memory.h"
 #include "api/rest/decode.h"
 #include "api/rest/lifted_vectors.h"
 #include "api/common/vector_rules.h"
@@ -36,7 +37,7 @@ model::MultiVector decode_multi(const Node &node)
 	model::MultiVector vector;
 	int64_t row = 0;
 	for (const auto value : node.array()) {
-		const Node item = node.element(value, row++);
+		const Node item = node.inner_element(value, row++);
 		const model::DenseVector values = decode_dense(item);
 		if (values.empty())
 			item.violation("vector must not be empty");
@@ -56,7 +57,8 @@ model::SparseVector decode_sparse(const Node &node)
 	model::SparseVector vector;
 	const Node indices = node.required("indices"), values = node.required("values");
 	for (const auto value : indices.array()) {
-		const uint64_t index = indices.element(value, static_cast<int64_t>(vector.indices.size())).unsigned_integer();
+		const uint64_t index =
+			indices.inner_element(value, static_cast<int64_t>(vector.indices.size())).unsigned_integer();
 		if (index > UINT32_MAX)
 			indices.malformed("invalid value: integer `" + std::to_string(index) + "`, expected u32");
 		vector.indices.push_back(static_cast<uint32_t>(index));
@@ -113,7 +115,7 @@ void append_array(const Node &node, model::JsonWriter &out)
 	out.begin_array();
 	int64_t i = 0;
 	for (const auto value : node.array())
-		append_value(node.element(value, i++), out);
+		append_value(node.inner_element(value, i++), out);
 	out.end_array();
 }
 
@@ -136,7 +138,7 @@ void append_value(const Node &node, model::JsonWriter &out)
 		out.unsigned_integer(node.unsigned_integer());
 		return;
 	case simdjson::dom::element_type::DOUBLE:
-		out.payload_float(node.number());
+		write_charged_float(node.number(), out);
 		return;
 	case simdjson::dom::element_type::BOOL:
 		out.boolean(node.boolean());
@@ -207,7 +209,7 @@ model::JsonText json_text(const Node &node)
 {
 	model::JsonWriter text;
 	append_value(node, text);
-	return text.take();
+	return charged_json(text);
 }
 
 model::Payload decode_payload(const Node &node)

@@ -2,6 +2,7 @@
  * decode_query.cpp: the universal query.
  */
 #include "api/common/inference.h"
+#include "api/common/input_memory.h"
 #include "api/rest/decode.h"
 #include "model/error.h"
 #include "model/query_limits.h"
@@ -210,6 +211,7 @@ template <class Request> void decode_common(const Node &node, Request &request)
 /* As deep as JSON may be; which depth is too much is decided behind the codec. */
 model::Prefetch decode_prefetch(const Node &node)
 {
+	charge_clause();
 	model::Prefetch prefetch;
 	decode_common(node, prefetch);
 	decode_limit(node, &prefetch.limit);

@@ -6,6 +6,7 @@
  * its own, those of groups in one more.
  */
 #include "api/common/inference.h"
+#include "api/common/input_memory.h"
 #include "api/common/older_searches.h"
 #include "api/rest/decode.h"
 
@@ -144,8 +145,10 @@ std::vector<model::QueryRequest> decode_searches(const Node &node, model::QueryR
 {
 	std::vector<model::QueryRequest> requests;
 	const Node list = node.required("searches");
-	for (const auto value : list.array())
+	for (const auto value : list.array()) {
+		charge_clause();
 		requests.push_back(decode_one(list.element(value, static_cast<int64_t>(requests.size()))));
+	}
 	return requests;
 }
 

@@ -2,6 +2,7 @@
  * decode_update.cpp: operations on points.
  */
 #include "api/common/inference.h"
+#include "api/common/input_memory.h"
 #include "api/rest/decode.h"
 #include "model/error.h"
 #include "api/common/vector_rules.h"
@@ -101,6 +102,7 @@ std::vector<model::Point> decode_columns(const Node &node)
 
 model::UpdateOperation decode_operation(const Node &node)
 {
+	charge_clause();
 	if (const auto upsert = node.field("upsert"))
 		return decode_upsert(*upsert);
 	if (const auto points = node.field("delete"))

@@ -18,6 +18,8 @@ using model::JsonWriter;
 
 void write_point_id(JsonWriter &out, const model::PointId &id);
 void write_shard_key(JsonWriter &out, const model::ShardKey &key);
+void write_point_vectors(JsonWriter &out, const model::NamedVectors &vectors);
+void write_records(JsonWriter &out, const std::vector<model::Record> &records);
 void write_record(JsonWriter &out, const model::Record &record);
 void write_scored_points(JsonWriter &out, const std::vector<model::ScoredPoint> &points); /* an array */
 void write_query_outcome(JsonWriter &out, const model::QueryOutcome &outcome);

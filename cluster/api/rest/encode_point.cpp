@@ -5,6 +5,7 @@
 #include <map>
 
 #include "api/rest/encode.h"
+#include "api/rest/late_parts.h"
 
 namespace vecext::api::rest {
 
@@ -48,21 +49,6 @@ void write_vector(JsonWriter &out, const model::Vector &vector)
 		write_multi(out, *multi);
 }
 
-/* The default vector alone is written bare. */
-void write_vectors(JsonWriter &out, const model::NamedVectors &vectors)
-{
-	if (vectors.size() == 1 && vectors[0].first.empty()) {
-		write_vector(out, vectors[0].second);
-		return;
-	}
-	out.begin_object();
-	for (const auto &[name, vector] : vectors) {
-		out.name(name);
-		write_vector(out, vector);
-	}
-	out.end_object();
-}
-
 void write_order_value(JsonWriter &out, const model::OrderValue &value)
 {
 	if (const auto *integer = std::get_if<int64_t>(&value))
@@ -74,11 +60,13 @@ void write_order_value(JsonWriter &out, const model::OrderValue &value)
 /* The members that records and scored points share. */
 template <class Point> void write_rest(JsonWriter &out, const Point &point)
 {
-	if (point.payload)
-		out.raw("payload", *point.payload);
+	if (point.payload) {
+		out.name("payload");
+		LateParts::write(out, &*point.payload);
+	}
 	if (point.vectors) {
 		out.name("vector");
-		write_vectors(out, *point.vectors);
+		LateParts::write(out, &*point.vectors);
 	}
 	if (point.shard_key) {
 		out.name("shard_key");
@@ -161,6 +149,21 @@ void write_facet_value(JsonWriter &out, const std::variant<std::string, int64_t,
 
 } /* namespace */
 
+/* The default vector alone is written bare. */
+void write_point_vectors(JsonWriter &out, const model::NamedVectors &vectors)
+{
+	if (vectors.size() == 1 && vectors[0].first.empty()) {
+		write_vector(out, vectors[0].second);
+		return;
+	}
+	out.begin_object();
+	for (const auto &[name, vector] : vectors) {
+		out.name(name);
+		write_vector(out, vector);
+	}
+	out.end_object();
+}
+
 void write_shard_key(JsonWriter &out, const model::ShardKey &key)
 {
 	if (const auto *name = std::get_if<std::string>(&key))
@@ -184,6 +187,11 @@ void write_record(JsonWriter &out, const model::Record &record)
 	write_point_id(out, record.id);
 	write_rest(out, record);
 	out.end_object();
+}
+
+void write_records(JsonWriter &out, const std::vector<model::Record> &records)
+{
+	out.array(records, write_record);
 }
 
 void write_scored_points(JsonWriter &out, const std::vector<model::ScoredPoint> &points)

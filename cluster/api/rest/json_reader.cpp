@@ -5,6 +5,7 @@
 
 #include <cmath>
 
+#include "api/common/input_memory.h"
 #include "model/error.h"
 #include "api/rest/json_syntax.h"
 
@@ -50,6 +51,8 @@ void shrink_parser(size_t most_bytes)
 
 Body::Body(const std::string &json)
 {
+	constexpr uint64_t kParsedValueBytes = 24; /* in the parser's index and tape */
+	scheduling::charge_input(json.size() + kParsedValueBytes * scheduling::count_json_values(json));
 	simdjson::dom::parser &parser = thread_parser();
 	if (parser.max_depth() != kMaxJsonDepth && parser.allocate(1 << 16, kMaxJsonDepth))
 		throw model::internal("out of memory for a JSON parser");
@@ -89,6 +92,12 @@ Node Node::within(std::string_view segment) const
 }
 
 Node Node::element(simdjson::dom::element value, int64_t index) const
+{
+	charge_items(value.is_object() ? 2 : 1);
+	return inner_element(value, index);
+}
+
+Node Node::inner_element(simdjson::dom::element value, int64_t index) const
 {
 	Node node(*body_, value);
 	node.parent_ = this;

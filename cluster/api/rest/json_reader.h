@@ -82,7 +82,9 @@ public:
 	/* Of an object; also under another name. */
 	std::optional<Node> field(std::string_view name, std::string_view alias = {}) const;
 	Node required(std::string_view name, std::string_view alias = {}) const;
-	Node element(simdjson::dom::element value, int64_t index) const;
+	Node element(simdjson::dom::element value, int64_t index) const; /* charged to the request */
+	Node inner_element(simdjson::dom::element value,
+					   int64_t index) const; /* of a payload or vector, which is charged whole */
 	Node member(simdjson::dom::element value, std::string_view key) const;
 
 	simdjson::dom::object object() const;

@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "api/rest/json_reader.h"
+#include "base/scheduling/memory_account.h"
 #include "model/error.h"
 
 namespace vecext::api::rest {
@@ -56,7 +57,9 @@ template <class Decode>
 auto decode_lifted(const std::string &json, const Decode &decode, const AskedKeys::Visitor &on_unknown)
 {
 	LiftedVectors vectors(json);
+	scheduling::MemoryStage memory;
 	for (LiftedVectors *lifted = vectors.size() > 0 ? &vectors : nullptr;; lifted = nullptr) {
+		memory.keep(0);
 		try {
 			Body body(lifted ? lifted->rest() : json);
 			body.lifted = lifted;

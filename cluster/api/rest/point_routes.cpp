@@ -57,28 +57,26 @@ Answer get_point(Dispatcher &dispatcher, const Call &call)
 	request.ids = {*id};
 	request.with_payload.kind = model::PayloadSelection::kAll;
 	request.with_vectors.kind = model::VectorSelection::kAll;
-	const auto records = dispatcher.retrieve(collection_of(call), request, read_params(call));
+	auto records = dispatcher.retrieve(collection_of(call), request, read_params(call));
 	if (records.empty())
 		throw model::not_found("Point with id " + text + " does not exists!");
-	return result_of(write_record, records.front());
+	return found_result(write_record, std::move(records.front()));
 }
 
 Answer retrieve(Dispatcher &dispatcher, const Call &call)
 {
 	const auto request = decoded(call, decode_retrieve);
-	const auto records = dispatcher.retrieve(collection_of(call), request, read_params(call));
+	auto records = dispatcher.retrieve(collection_of(call), request, read_params(call));
 	const tracing::Span span("encode");
-	JsonWriter out;
-	out.array(records, write_record);
-	return result(out);
+	return found_result(write_records, std::move(records));
 }
 
 Answer scroll(Dispatcher &dispatcher, const Call &call)
 {
 	const auto request = decoded(call, decode_scroll);
-	const model::ScrollResult page = dispatcher.scroll(collection_of(call), request, read_params(call));
+	model::ScrollResult page = dispatcher.scroll(collection_of(call), request, read_params(call));
 	const tracing::Span span("encode");
-	return result_of(write_scroll_result, page);
+	return found_result(write_scroll_result, std::move(page));
 }
 
 Answer count(Dispatcher &dispatcher, const Call &call)
@@ -106,13 +104,18 @@ void write_hits(JsonWriter &out, const model::QueryOutcome &outcome, Shape shape
 		write_query_outcome(out, outcome);
 }
 
+void write_batch_hits(JsonWriter &out, const std::vector<model::QueryOutcome> &outcomes, Shape shape)
+{
+	out.array(outcomes, [shape](JsonWriter &list, const auto &outcome) { write_hits(list, outcome, shape); });
+}
+
 template <class Decode> auto search_route(Decode decode, Shape shape)
 {
 	return [decode, shape](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryRequest request = decoded(call, decode);
 		require_lookups(call.access, call.visit, request);
-		return result_of(write_hits,
-						 model::QueryOutcome{dispatcher.query(collection_of(call), request, read_params(call))}, shape);
+		return found_result(
+			write_hits, model::QueryOutcome{dispatcher.query(collection_of(call), request, read_params(call))}, shape);
 	};
 }
 
@@ -122,12 +125,8 @@ template <class Decode> auto batch_route(Decode decode, Shape shape)
 		const model::QueryBatch batch = decoded(call, decode);
 		for (const model::QueryRequest &request : batch.requests)
 			require_lookups(call.access, call.visit, request);
-		JsonWriter out;
-		out.begin_array();
-		for (const auto &outcome : dispatcher.query_batch(collection_of(call), batch, read_params(call)))
-			write_hits(out, outcome, shape);
-		out.end_array();
-		return result(out);
+		return found_result(write_batch_hits, dispatcher.query_batch(collection_of(call), batch, read_params(call)),
+							shape);
 	};
 }
 
@@ -142,9 +141,9 @@ template <class Decode> auto groups(Decode decode)
 	return [decode](Dispatcher &dispatcher, const Call &call) {
 		const model::QueryGroupsRequest request = decoded(call, decode);
 		require_lookups(call.access, call.visit, request);
-		const auto found = dispatcher.query_groups(collection_of(call), request, read_params(call));
+		auto found = dispatcher.query_groups(collection_of(call), request, read_params(call));
 		const tracing::Span span("encode");
-		return result_of(write_groups, found);
+		return found_result(write_groups, std::move(found));
 	};
 }
 

@@ -26,6 +26,8 @@
 
 namespace vecext::api::rest {
 
+class LateParts;
+
 /* A request on its way through a handler. */
 struct Call {
 	const http::Request &request;
@@ -51,6 +53,7 @@ struct Answer {
 	unsigned status = 200;
 	std::string content_type = "application/json";
 	std::optional<http::Response> file{}; /* in place of all the others */
+	std::shared_ptr<LateParts> late{};    /* if `text` is only an outline */
 };
 
 struct Route {

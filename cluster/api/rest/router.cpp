@@ -3,9 +3,12 @@
  */
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
+#include "api/common/input_memory.h"
 #include "api/error_status.h"
 #include "api/rest/encode_usage.h"
+#include "api/rest/late_parts.h"
 #include "api/rest/route.h"
 #include "api/rest/url.h"
 #include "base/scheduling/caller.h"
@@ -103,6 +106,10 @@ http::Response to_response(Answer &&answer, const model::RequestUsage &usage, Cl
 	response.status = answer.kind == Answer::kAccepted ? 202 : answer.status;
 	response.content_type = std::move(answer.content_type);
 	response.body = answer.kind == Answer::kBare ? std::move(answer.text) : envelope(answer, usage, start);
+	if (answer.late) {
+		answer.late->set_outline(std::exchange(response.body, {}));
+		response.source = std::move(answer.late);
+	}
 	return response;
 }
 
@@ -286,7 +293,8 @@ http::Response Router::authorized(const http::Request &request, const Match &mat
 		if (!request.upload) /* admit_upload() has recorded that */
 			visit.allow(collection);
 		model::RequestUsage usage;
-		http::Response response = to_response(act(call), usage, start);
+		http::Response response;
+		scheduling::within_memory(request_kind(need), [&] { response = to_response(act(call), usage, start); });
 		response.endpoint = match.route->pattern;
 		response.collection = collection;
 		return response;

@@ -70,15 +70,13 @@ template <class Request> ShardRead<Request> shard_read(const Call &call, Request
 Answer retrieve_in_shard(Dispatcher &dispatcher, const Call &call)
 {
 	const auto read = shard_read(call, decode_retrieve);
-	JsonWriter out;
-	out.array(dispatcher.retrieve(collection_of(call), read.request, read.params), write_record);
-	return result(out);
+	return found_result(write_records, dispatcher.retrieve(collection_of(call), read.request, read.params));
 }
 
 Answer scroll_shard(Dispatcher &dispatcher, const Call &call)
 {
 	const auto read = shard_read(call, decode_scroll);
-	return result_of(write_scroll_result, dispatcher.scroll(collection_of(call), read.request, read.params));
+	return found_result(write_scroll_result, dispatcher.scroll(collection_of(call), read.request, read.params));
 }
 
 Answer count_in_shard(Dispatcher &dispatcher, const Call &call)

@@ -11,6 +11,7 @@
 #include "base/scheduling/adds_rows.h"
 #include "base/scheduling/caller.h"
 #include "base/scheduling/lanes.h"
+#include "base/scheduling/memory_account.h"
 #include "base/scheduling/seats.h"
 #include "base/scheduling/thread_pool.h"
 
@@ -26,16 +27,17 @@ void run_with_pool(ThreadPool &pool, size_t helpers, const std::function<void()>
 	try {
 		while (ends.size() < helpers) {
 			const auto end = std::make_shared<std::promise<void>>();
-			pool.post(
-				[&cores, &run, end, claims = Caller::claims(), adds = AddsRows::holds(), worker = Worker::current()] {
-					const Caller caller(claims);
-					const AddsRows adds_rows(adds);
-					keep_on(0, cores);
-					Worker::current() = worker;
-					run();
-					Worker::current() = nullptr;
-					end->set_value();
-				});
+			pool.post([&cores, &run, end, claims = Caller::claims(), adds = AddsRows::holds(),
+					   stage = MemoryStage::current(), worker = Worker::current()] {
+				const Caller caller(claims);
+				const AddsRows adds_rows(adds);
+				const MemoryStage lent(stage);
+				keep_on(0, cores);
+				Worker::current() = worker;
+				run();
+				Worker::current() = nullptr;
+				end->set_value();
+			});
 			ends.push_back(end->get_future());
 		}
 	} catch (const std::exception &) { /* the threads that we have do all the work */

@@ -5,8 +5,7 @@
 
 #include <malloc.h>
 
-#include "base/scheduling/lanes.h"
-#include "model/error.h"
+#include <algorithm>
 
 namespace vecext::scheduling {
 
@@ -20,6 +19,8 @@ ByteBudget::Claim::Claim(ByteBudget &budget, uint64_t bytes, std::string_view co
 
 ByteBudget::Claim::~Claim()
 {
+	if (is_granted_)
+		budget_.before_release(bytes_);
 	const std::lock_guard lock(budget_.mutex_);
 	if (is_granted_) {
 		*share_ -= bytes_;
@@ -34,6 +35,28 @@ bool ByteBudget::Claim::wait_for(Clock::duration longest)
 {
 	std::unique_lock lock(budget_.mutex_);
 	return budget_.has_granted_.wait_for(lock, longest, [this] { return is_granted(); });
+}
+
+bool ByteBudget::Claim::try_resize(uint64_t bytes)
+{
+	budget_.before_release(bytes_ - std::min(bytes_, bytes));
+	const std::lock_guard lock(budget_.mutex_);
+	const uint64_t others = *share_ - bytes_;
+	const bool fits =
+		share_ == &budget_.used_ ? others == 0 || others + bytes <= budget_.most_ : others + bytes <= budget_.most_ / 4;
+	if (bytes > bytes_ && !fits)
+		return false;
+	*share_ = others + bytes;
+	bytes_ = bytes;
+	budget_.grant();
+	return true;
+}
+
+/* Freed memory stays in the arena of its thread, where neither another thread nor PostgreSQL can use it. */
+void ByteBudget::before_release(uint64_t bytes) const
+{
+	if (bytes > most_ / 4)
+		malloc_trim(0);
 }
 
 size_t ByteBudget::waiting() const
@@ -73,33 +96,9 @@ void Pace::count(size_t bytes)
 
 RequestMemory::RequestMemory(uint64_t limit, uint64_t waiting_bytes)
 	: small_bytes(std::clamp<uint64_t>(limit / 4096, 64 << 10, 4 << 20)), bodies(limit / 8),
-	  room(waiting_bytes ? waiting_bytes : std::min<uint64_t>(limit / 16, 256 << 20)), decoded_(limit / 4)
+	  room(waiting_bytes ? waiting_bytes : std::min<uint64_t>(limit / 16, 256 << 20)),
+	  running{ByteBudget(limit / 4), kBodyCopies * small_bytes, limit / 2}
 {
-}
-
-std::unique_ptr<ByteBudget::Claim> RequestMemory::await_decoding(uint64_t plain_bytes, std::string_view collection)
-{
-	/* The parser, the model, the statement and libpq each have a copy. PostgreSQL's backend has several. */
-	constexpr uint64_t kCopies = 8;
-	constexpr size_t kLines = 1000;
-	constexpr std::chrono::milliseconds kLookAtClient{100};
-	if (plain_bytes <= small_bytes)
-		return nullptr;
-	auto claim = std::make_unique<ByteBudget::Claim>(decoded_, kCopies * plain_bytes, collection);
-	if (claim->is_granted())
-		return claim;
-	claim.reset(); /* it must not be granted while the request still waits for its lane */
-	const model::Deadline deadline(ByteBudget::Clock::now() + ByteBudget::kPatience, Worker::watch_client());
-	/* The name has not been checked yet, so it must not appear in an error. */
-	const size_t line = std::hash<std::string_view>()(collection) % kLines;
-	Worker::enter_lane("large requests in line " + std::to_string(line), deadline.time);
-	claim = std::make_unique<ByteBudget::Claim>(decoded_, kCopies * plain_bytes, collection);
-	while (!claim->wait_for(kLookAtClient))
-		if (deadline.is_over())
-			throw model::Error(model::ErrorKind::kUnavailable, kRefusal);
-	Worker::leave_lane(true);
-	malloc_trim(0); /* what the requests before it have freed may lie in other threads' arenas */
-	return claim;
 }
 
 } /* namespace vecext::scheduling */

@@ -1,9 +1,8 @@
 /*
  * request_memory.h: bounds the memory of the requests of all APIs together.
  *
- * A large request needs two claims: one before its body is received, and one before it is decoded.
- * A slow sender holds only the first, and the holder of the second waits for no more memory.
- * A small request needs neither.
+ * A large body needs a claim before it is received. From its decoding until its answer is sent, a request has an
+ * account instead (memory_account.h). A slow sender holds only the first, and nobody waits for it with the second.
  */
 #pragma once
 
@@ -33,11 +32,14 @@ public:
 		bool is_overdue(Clock::time_point now) const { return !is_granted_ && now >= until_; }
 		bool wait_for(Clock::duration longest); /* whether it is granted */
 
+		/* Of a granted claim. It does not wait, and fails only to grow. */
+		bool try_resize(uint64_t bytes);
+
 	private:
 		friend class ByteBudget;
 
 		ByteBudget &budget_;
-		const uint64_t bytes_;
+		uint64_t bytes_;
 		const std::string collection_;
 		uint64_t *share_ = nullptr; /* which counts its bytes */
 		const Clock::time_point until_ = Clock::now() + kPatience;
@@ -48,9 +50,12 @@ public:
 
 	explicit ByteBudget(uint64_t most) : most_(most) {}
 
+	uint64_t size() const { return most_; }
 	size_t waiting() const; /* claims */
 
 private:
+	void before_release(uint64_t bytes) const;
+
 	/* With mutex_ held. */
 	void grant();
 	void grant(Claim *claim, uint64_t *share);
@@ -63,7 +68,14 @@ private:
 	uint64_t used_ = 0, used_reserve_ = 0;
 };
 
-/* Notices a sender that uses its claim too slowly. One thread tells it the bytes, and any may ask. */
+/* What accounts draw on. */
+struct MemoryShare {
+	ByteBudget budget;
+	uint64_t free_bytes; /* that a request may take without a claim */
+	uint64_t most_bytes; /* of one request, which is then alone */
+};
+
+/* Notices a client that uses its claim too slowly. One thread tells it the bytes, and any may ask. */
 class Pace {
 public:
 	using Clock = ByteBudget::Clock;
@@ -85,19 +97,16 @@ public:
 	static constexpr char kRefusal[] = "Too many large requests wait for memory: try again later";
 	static constexpr char kTooSlow[] = "The request arrives too slowly while others wait for memory: try again later";
 
+	/* The parser, the model, the statement and libpq each have a copy of a body. PostgreSQL's backend has several. */
+	static constexpr uint64_t kBodyCopies = 8;
+
 	/* `limit`: the memory of the machine or container. `waiting_bytes`: of `room`; 0 follows the limit. */
 	explicit RequestMemory(uint64_t limit = 16ull << 30, uint64_t waiting_bytes = 0);
-
-	/* Waits until a body of so many plain bytes may be decoded and carried out. Returns null for a small one.
-	 * Throws model::Error if that takes too long, or if the client goes meanwhile. */
-	[[nodiscard]] std::unique_ptr<ByteBudget::Claim> await_decoding(uint64_t plain_bytes, std::string_view collection);
 
 	const uint64_t small_bytes;
 	ByteBudget bodies; /* of large requests, as they are sent */
 	WaitingRoom room;  /* of small updates */
-
-private:
-	ByteBudget decoded_;
+	MemoryShare running;
 };
 
 } /* namespace vecext::scheduling */

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/scheduling/parallel.h"
+#include "collection/query/found_memory.h"
 #include "collection/query/fusion.h"
 #include "collection/query/mmr.h"
 #include "collection/query/page.h"
@@ -86,7 +87,10 @@ std::vector<ScoredList> execute(const Plan &plan, const ShardReads &reads, size_
 		std::vector<ScoredList> sources;
 		for (const size_t source : stage.sources)
 			sources.push_back(stage.with_prefetch_scores ? results[source] : std::exchange(results[source], {}));
+		scheduling::MemoryStage memory;
 		results[place] = run_stage(reads, stage, sources);
+		results[place].shrink_to_fit();
+		memory.keep(memory_of(results[place], results[place].size()));
 		span.set_number(tracing::kPointsKey, static_cast<int64_t>(results[place].size()));
 	};
 	for (const std::vector<size_t> &wave : waves_of(plan))

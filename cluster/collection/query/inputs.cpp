@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "collection/query/found_memory.h"
 #include "model/error.h"
 
 namespace vecext::collection::queries {
@@ -147,8 +148,11 @@ std::optional<model::Vector> QueryInputs::find(const VectorInput &input,
 model::Vector QueryInputs::vector(const VectorInput &input, const std::optional<model::LookupLocation> &lookup_from,
 								  const std::string &using_vector) const
 {
-	if (auto found = find(input, lookup_from, using_vector))
+	if (auto found = find(input, lookup_from, using_vector)) {
+		if (std::holds_alternative<PointId>(input)) /* a short id becomes a vector in the plan and the statement */
+			scheduling::charge_answer(2 * memory_of(model::NamedVectors{{"", *found}}, 0));
 		return std::move(*found);
+	}
 	throw model::not_found("Vector with name \"" + place_of(lookup_from, using_vector).vector +
 						   "\" for point not found");
 }

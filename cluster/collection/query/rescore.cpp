@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/scheduling/memory_account.h"
 #include "model/error.h"
 
 namespace vecext::collection::queries {
@@ -60,6 +61,7 @@ float score_of(const Formula &formula, const Candidate &candidate, const shard::
 	input.conditions = facts.conditions;
 	if (!facts.payload)
 		return formula.score(input);
+	scheduling::charge_json_tree(*facts.payload);
 	MallocArena memory;
 	const auto payload = filter::parse_json(*facts.payload, memory.arena());
 	if (!payload.is_ok())

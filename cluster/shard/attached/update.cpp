@@ -151,7 +151,7 @@ public:
 				given.insert(&column_of(vector.first));
 		}
 		Assignments set;
-		const std::string rows = point_rows(given, unique_by_id(merged), "NULL::jsonb[]", &set);
+		const std::string rows = point_rows(given, unique_by_id(merged), "NULL::text[]", &set);
 		for (size_t i = 0; i < set.names.size(); i++)
 			set.values[i] = fmt::format("coalesce({}, t.{})", set.values[i], set.names[i]);
 		update(set, rows, joined(request.update_filter));
@@ -248,7 +248,7 @@ private:
 		ids.reserve(points.size());
 		for (const Point *point : points)
 			ids.push_back(point->id);
-		std::string arrays = schema_.shape.id_array(ids, &parameters_) + ", " + payloads, names = "id, payload";
+		std::string arrays = schema_.shape.id_array(ids, &parameters_) + ", " + payloads, names = "id, payload_text";
 		for (const VectorColumn &vector : schema_.vectors) {
 			if (given.erase(&table_.vector(vector.column)) == 0)
 				continue;
@@ -259,7 +259,7 @@ private:
 		}
 		for (const AttachedColumn *column : given)
 			set->add(*column, given_value(*column));
-		return fmt::format("unnest({}) AS u ({})", arrays, names);
+		return with_parsed_payload(fmt::format("unnest({}) AS u ({})", arrays, names));
 	}
 
 	void insert_points(const ColumnSet &given, const std::vector<const model::Point *> &points,

@@ -33,7 +33,7 @@ void push_word(std::string *out, size_t value)
 /* Since version 14, PostgreSQL compares an array's type number only for built-in types. */
 uint32_t built_in_oid(std::string_view type)
 {
-	return type == "bigint" ? 20 : type == "uuid" ? 2950 : type == "jsonb" ? 3802 : 0;
+	return type == "bigint" ? 20 : type == "uuid" ? 2950 : type == "text" ? 25 : 0;
 }
 
 void check_id(std::string_view id)

@@ -64,8 +64,11 @@ RowSource row_source(const AdoptedSchema &adopted, const journal::Rows &rows, Pa
 		values.push_back("u." + column);
 	};
 	unnest("version", rows.versions(), "bigint");
-	if (rows.has_payloads())
-		unnest("payload", rows.payloads(), "jsonb");
+	if (rows.has_payloads()) {
+		/* A jsonb[] would be parsed all at once. A jsonb is sent as one byte and its text. */
+		unnest("payload", rows.payloads(), "text");
+		values.back() = "right(u.payload, -1)::jsonb";
+	}
 	for (const journal::Vectors &vectors : rows.vectors()) {
 		const VectorColumn *vector = adopted_column(adopted, vectors);
 		if (!vector)

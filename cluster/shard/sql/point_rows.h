@@ -33,6 +33,12 @@ inline std::string payloads_sql(const std::vector<const model::Point *> &points,
 	return parameters->add_jsonbs(payloads);
 }
 
+/* Gives the FROM item u the column `payload`, parsed row by row from its `payload_text`, which has payloads_sql(). */
+inline std::string with_parsed_payload(const std::string &rows)
+{
+	return "(SELECT u.*, u.payload_text::jsonb AS payload FROM " + rows + " OFFSET 0) AS u";
+}
+
 /* Of a point that is named twice, the vectors of both count. */
 inline std::vector<model::UpdateVectors::PointVectors> merged_vectors(const model::UpdateVectors &request, size_t count)
 {

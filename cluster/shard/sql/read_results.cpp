@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/scheduling/memory_account.h"
 #include "model/rows.h"
 #include "postgres/nul_escape.h"
 
@@ -36,6 +37,9 @@ std::vector<model::FacetHit> facet_hits(const Result &result, int column)
 	std::vector<model::FacetHit> hits;
 	if (result.is_null(0, column))
 		return hits;
+	constexpr uint64_t kValuesPerHit = 5;
+	scheduling::charge_answer(scheduling::count_json_values(result.bytes(0, column)) / kValuesPerHit *
+							  scheduling::kFoundRowBytes);
 	simdjson::dom::parser parser;
 	const simdjson::dom::array list = parser.parse(postgres::unescape_json(result.text(0, column)));
 	for (const simdjson::dom::element hit : list)

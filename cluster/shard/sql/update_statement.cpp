@@ -95,7 +95,8 @@ private:
 std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &upsert, Parameters *parameters)
 {
 	const auto points = unique_by_id(upsert.points);
-	std::string arrays = ids_sql(points, parameters) + ", " + payloads_sql(points, parameters), names = "id, payload";
+	std::string arrays = ids_sql(points, parameters) + ", " + payloads_sql(points, parameters),
+				names = "id, payload_text";
 	const std::string version = version_sql(target, parameters);
 	std::string columns = "id, version, payload", values = "u.id, " + version + ", coalesce(u.payload, '{}')";
 	NewValues next;
@@ -114,7 +115,7 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 		replaced += ", " + vector.column + " = " + rows.value;
 		excluded += ", " + vector.column + " = " + replacement_sql(vector.column, "excluded." + vector.column);
 	}
-	const std::string rows = unnest_sql(arrays, names);
+	const std::string rows = with_parsed_payload(unnest_sql(arrays, names));
 	const std::string insert =
 		"INSERT INTO " + target.table + " AS t (" + columns + ") SELECT " + values + " FROM " + rows;
 	const bool only_inserts = upsert.mode == model::UpdateMode::kInsertOnly;
@@ -150,7 +151,7 @@ struct UpdateWriter {
 
 	void assign_columns(const std::vector<const Point *> &points, const model::RowGuard &guard)
 	{
-		std::string arrays = ids_sql(points, &out.parameters), names = "id, payload";
+		std::string arrays = ids_sql(points, &out.parameters), names = "id, payload_text";
 		arrays += ", " + payloads_sql(points, &out.parameters);
 		std::string set = guard.sets_payload ? ", payload = coalesce(u.payload, '{}')" : "";
 		for (const std::string &name : guard.vectors) {
@@ -166,7 +167,7 @@ struct UpdateWriter {
 		out.effect = guard.vectors.empty() ? kPayloads : guard.sets_payload ? kRows : kVectors;
 		if (out.effect == kRows)
 			out.vectors = target.schema.columns();
-		update(set + " FROM " + unnest_sql(arrays, names), has_same_id());
+		update(set + " FROM " + with_parsed_payload(unnest_sql(arrays, names)), has_same_id());
 	}
 
 	void operator()(const model::DeletePoints &request)
@@ -273,7 +274,23 @@ struct UpdateWriter {
 	std::string selected(const model::PointSelection &selection, const std::string &further)
 	{
 		return selection.filter && !selection.has_ids ? matching({*selection.filter}, further)
-													  : among(reached(selection.ids), further);
+													  : among(part_of(reached(selection.ids)), further);
+	}
+
+	/* Followers get each changed payload. So one payload for many ids goes in parts, as it does for a filter. */
+	std::vector<PointId> part_of(std::span<const PointId> all)
+	{
+		std::vector<PointId> ids(all.begin(), all.end());
+		if (target.from)
+			std::erase_if(ids, [this](const PointId &id) { return id < *target.from; });
+		if (!target.in_parts || ids.size() * growth <= kPartBytes)
+			return ids;
+		std::ranges::sort(ids);
+		const auto end = std::ranges::upper_bound(ids, ids[kPartBytes / growth]);
+		if (end != ids.end())
+			out.resume = *end;
+		ids.erase(end, ids.end());
+		return ids;
 	}
 
 	std::string among(std::span<const PointId> ids, const std::string &further)

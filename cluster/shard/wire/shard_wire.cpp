@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/scheduling/memory_account.h"
 #include "shard/wire/read_wire.h"
 #include "shard/wire/filter.h"
 #include "shard/wire/operation.h"
@@ -261,9 +262,19 @@ std::string encode_read_reply(const ReadAnswer &answer, uint64_t points)
 
 Reply<ReadAnswer> decode_read_reply(std::string_view bytes, const ReadRequest &request)
 {
+	scheduling::MemoryStage stage;
+	scheduling::charge_answer((scheduling::kFoundCopies + 1) * bytes.size());
 	pb::ReadReply message;
 	parse_reply(bytes, &message);
-	return {std::visit(AnswerDecoder{message}, request), message.shard_points()};
+	ReadAnswer answer = std::visit(AnswerDecoder{message}, request);
+	stage.keep(scheduling::kFoundCopies * bytes.size());
+	const auto rows = [](const auto &found) -> uint64_t {
+		if constexpr (requires { found.size(); })
+			return found.size();
+		return 0;
+	};
+	scheduling::charge_answer(scheduling::kFoundRowBytes * std::visit(rows, answer));
+	return {std::move(answer), message.shard_points()};
 }
 
 std::string encode_update_call(const Target &target, const RequestId &id, const model::UpdateOperation &operation,

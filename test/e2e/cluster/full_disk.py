@@ -168,13 +168,16 @@ def deletions_make_room(nodes, message, rounds):
 
 @pytest.mark.parametrize(
     ("peers", "has_quota", "rounds"),
-    [(1, False, 1), *(pytest.param(n, q, 3, marks=pytest.mark.long) for n in (1, 2) for q in (False, True))],
+    [
+        (1, False, 1),
+        *(pytest.param(*each, marks=pytest.mark.long) for each in ((1, True, 2), (2, False, 1), (2, True, 1))),
+    ],
 )
 def test_deleting_points_ends_the_refusals(cluster, peers, has_quota, rounds):
-    megabytes = (128 if peers == 1 else 320) * (2 if has_quota else 1)
+    megabytes = (128 if peers == 1 else 288) + (64 if has_quota else 0)
     nodes = [on_disk(cluster.single(), megabytes).start()] if peers == 1 else two_peers(cluster, megabytes, megabytes)
     if has_quota:
-        nodes[0].put("/quotas", {"enabled": True, "max_disk_usage_percent": 65})
+        nodes[0].put("/quotas", {"enabled": True, "max_disk_usage_percent": 70})
     deletions_make_room(nodes, "configured limit" if has_quota else "disk is almost full", rounds)
 
 

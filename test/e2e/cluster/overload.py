@@ -4,37 +4,22 @@
 import contextlib
 import gzip
 import json
-import re
 import select
-import subprocess
 import zlib
 from concurrent.futures import ThreadPoolExecutor, wait
-from pathlib import Path
 
 import grpc
 import tap
 from grpc_call import Method, grpc_call, open_channel
-from peers import PATIENCE, Cluster, open_transaction, process_tree, wait_until
+from mock_memory import LAUNCHER, LIMIT_MB, can_mock_limit, used_megabytes
+from peers import PATIENCE, Cluster, open_transaction, wait_until
 from tap import same
 
-LIMIT_MB, WORKERS, MOST_SLOW = 512, 16, 160
+WORKERS, MOST_SLOW = 16, 160
 FULL_LANE = WORKERS + MOST_SLOW // 4
-MOCK_LIMIT = f"""mount -t tmpfs none /sys/fs/cgroup && mkdir /sys/fs/cgroup/memory &&
-    echo {LIMIT_MB << 20} | tee /sys/fs/cgroup/memory.max >/sys/fs/cgroup/memory/memory.limit_in_bytes && exec "$@" """
-LAUNCHER = ["unshare", "--mount", "--propagation=private", "sh", "-c", MOCK_LIMIT, "sh"]
 WRITERS = 64 if tap.in_long_run("64 writers") else 14
 UPSERT, QUERY = Method("Points", "Upsert"), Method("Points", "Query")
 POINT = {"points": [{"id": 1, "vector": [1, 2]}]}
-
-
-def used_megabytes():
-    """What the kernel cannot reclaim, in vecextd and PostgreSQL together."""
-    kilobytes = 0
-    for pid in process_tree(node.process.pid):
-        with contextlib.suppress(OSError):
-            text = Path(f"/proc/{pid}/smaps_rollup").read_text()
-            kilobytes += sum(map(int, re.findall(r"Pss_(?:Anon|Shmem): +(\d+)", text)))
-    return kilobytes >> 10
 
 
 def send(stack, method, path, body, headers=None):
@@ -82,7 +67,7 @@ def large_upserts_fit():
         ]
         writes, peak = [pool.submit(ways[i % len(ways)]) for i in range(WRITERS)], 0
         while wait(writes, 0.1).not_done:
-            peak = max(peak, used_megabytes())
+            peak = max(peak, used_megabytes(node))
         statuses = [write.result() for write in writes]
         print(f"# {statuses.count(200)} of {WRITERS} upserts succeeded, within {peak} MB")
         assert set(statuses) <= {200, 503} and 16 < peak < LIMIT_MB, (statuses, peak)
@@ -148,7 +133,7 @@ def only_its_requests_wait(name, table):
 
 with Cluster({"service.max_workers": WORKERS, "service.max_slow_requests": MOST_SLOW}) as cluster:
     node = cluster.single({"postgres.pool_size": 8})
-    if subprocess.run([*LAUNCHER, "true"], capture_output=True, check=False).returncode == 0:
+    if can_mock_limit():
         node.launcher = LAUNCHER
     node.start()
     for collection in ("plain", "own"):

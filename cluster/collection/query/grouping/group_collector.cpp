@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/scheduling/memory_account.h"
 #include "model/error.h"
 #include "vecext/filter/evaluate.h"
 
@@ -45,6 +46,7 @@ std::vector<GroupId> GroupCollector::groups_of(const ScoredPoint &hit) const
 	std::vector<GroupId> groups;
 	if (!hit.payload)
 		return groups;
+	scheduling::charge_json_tree(*hit.payload);
 	MallocArena memory;
 	const auto payload = filter::parse_json(*hit.payload, memory.arena());
 	if (!payload.is_ok())
