@@ -450,7 +450,7 @@ void Node::start_snapshots()
 	dispatch::Cluster *const cluster = cluster_.get();
 	const snapshot::ClusterCalls calls{
 		.state = [=] { return cluster->store().state(); },
-		.apply = [=](const auto &change) { cluster->apply(change, timeout); },
+		.apply = [=](const auto &change) { cluster->apply_here(change, timeout); },
 		.change_shards = [=](const auto &name, const auto &change) { cluster->change_shards(name, change, timeout); },
 		.lead_shard = std::bind_front(&dispatch::Cluster::lead_shard, cluster),
 		.confirm_tables = std::bind_front(&dispatch::Cluster::confirm_tables, cluster),

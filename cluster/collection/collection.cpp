@@ -10,6 +10,7 @@
 #include "collection/attached/refusals.h"
 #include "collection/catalog/catalog_script.h"
 #include "collection/catalog/catalog_views.h"
+#include "collection/catalog/timed_change.h"
 #include "model/error.h"
 #include "postgres/fail_fast.h"
 #include "postgres/sql_error.h"
@@ -24,6 +25,8 @@ namespace {
 
 /* A peer indexes so many in a moment. In the background it would wait for unrelated builds and snapshots. */
 constexpr uint64_t kFewPoints = 1000;
+
+constexpr char kTurnHolders[] = "an index build or a snapshot";
 
 } /* namespace */
 
@@ -130,7 +133,7 @@ void Collection::require_alive() const
 
 bool Collection::edit(const CollectionEdit &edit, const ChangeRules &rules)
 {
-	const std::lock_guard lock(changing_);
+	const auto lock = TimedChange::lock(changing_);
 	require_alive();
 	if (state()->stored.attached)
 		return edit_attachment(edit);
@@ -142,17 +145,29 @@ bool Collection::edit(const CollectionEdit &edit, const ChangeRules &rules)
 	return true;
 }
 
+/* An attempt makes reads queue, and interrupts builds and backups. So none is made while it is sure to fail. */
 void Collection::adopt(const model::CollectionMetadata &wanted)
 {
 	const std::lock_guard lock(changing_);
 	adopt_catalog();
 	if (wanted.revision <= metadata()->revision)
 		return;
+	const auto locks = [&] {
+		const StatePtr now = state();
+		return locks_for_change(now->stored, changed_collection(now->stored, wanted, context_.settings.peer_id));
+	};
 	try {
+		is_held_back_ = !obstacles_.have_ended() && !postgres::LockHolders(*context_.pool, locks()).empty();
+		if (is_held_back_)
+			throw postgres::SqlError(postgres::kLockNotAvailable, "it is waiting for " + obstacles_.first());
 		follow(wanted);
+		obstacles_ = {};
 	} catch (const postgres::SqlError &error) {
-		if (context_.network && error.sqlstate() == postgres::kLockNotAvailable)
-			follow_placement(wanted);
+		if (!context_.network || error.sqlstate() != postgres::kLockNotAvailable)
+			throw;
+		if (!is_held_back_)
+			obstacles_ = postgres::LockHolders(*context_.pool, locks());
+		follow_placement(wanted);
 		throw;
 	}
 }
@@ -194,8 +209,12 @@ void Collection::follow(const model::CollectionMetadata &wanted)
 	if (!context_.network || (before->local_points() <= kFewPoints && !alters_tables(before->stored, next)))
 		for (const std::string &path : new_fields)
 			indexes_.build_at_once(turn_for_change(), path, &next.payload_indexes.at(path));
-	if (!context_.network && alters_tables(before->stored, next))
-		context_.catalog->change_beside_readers(before->stored, [&] { store(next); });
+	/* A reader may have come during the build, which another attempt of the whole change would repeat. */
+	if (!context_.network && !new_fields.empty() && alters_tables(before->stored, next))
+		TimedChange::repeat([&] {
+			TimedChange::await_holders(*context_.pool, locks_for_change(before->stored, next));
+			store(next);
+		});
 	else
 		store(std::move(next));
 	for (const std::string &path : new_fields)
@@ -210,7 +229,8 @@ void Collection::store(StoredCollection next)
 	std::unique_lock columns(columns_, std::defer_lock);
 	if (alters_tables(before->stored, next)) {
 		turn = turn_for_change();
-		columns.lock();
+		while (!columns.try_lock_until(TimedChange::deadline().time))
+			TimedChange::keep_waiting("an update");
 	}
 	require_alive();
 	doubting(&in_doubt_, [&] {
@@ -271,13 +291,13 @@ void Collection::resume_renewal_of_views(const std::vector<model::ShardId> &reti
 	renew_views_later();
 }
 
-/* New readers queue behind an attempt, so it is short. After other errors, the next start renews the views. */
+/* After other errors than a lock, the next start renews the views. */
 void Collection::renew_views_later()
 {
 	if (are_views_due_.exchange(true))
 		return;
 	context_.worker->submit(this, [this, weak = weak_from_this()](postgres::Connection &) {
-		std::this_thread::sleep_for(std::chrono::seconds(1));
+		scheduling::pause_for(std::chrono::seconds(1));
 		const auto alive = weak.lock();
 		if (!alive)
 			return;
@@ -286,25 +306,29 @@ void Collection::renew_views_later()
 			const std::lock_guard lock(changing_);
 			adopt_catalog();
 			if (!dropped_)
-				context_.catalog->run("SET LOCAL lock_timeout = '100ms';" + renew_views_script(state()->stored));
+				context_.catalog->run(kViewLockLimit + renew_views_script(state()->stored));
 			retired_.clear();
 		} catch (const postgres::SqlError &error) {
 			if (error.sqlstate() == postgres::kLockNotAvailable)
 				renew_views_later();
 			else
-				spdlog::warn("collection {}: its SQL views do not show the present replicas: {}", name_, error.what());
+				spdlog::warn("collection {}: its SQL views stay out of date: {}", name_, error.what());
 		}
 	});
 }
 
-/* A peer cannot let a build finish first: other peers' requests wait for this change. */
+/* A peer cannot let a build finish first: other peers' requests wait for this change. A single node can, unless
+ * the build is stalled. */
 scheduling::TableTurns::Turn Collection::turn_for_change()
 {
-	if (!context_.network)
-		return turns_.for_change();
-	return turns_.for_change([this] {
-		interrupt_snapshot();
-		indexes_.interrupt();
+	bool interrupts = context_.network != nullptr;
+	return turns_.for_change([&] {
+		TimedChange::keep_waiting(kTurnHolders);
+		if (context_.network)
+			interrupt_snapshot();
+		interrupts = interrupts || indexes_.is_stalled();
+		if (interrupts)
+			indexes_.interrupt();
 	});
 }
 
@@ -317,6 +341,7 @@ void Collection::drop(const std::string &successor_script)
 	dropped_ = true;
 	try {
 		const scheduling::TableTurns::Turn turn = turns_.for_change([this] {
+			TimedChange::keep_waiting(kTurnHolders);
 			interrupt_snapshot();
 			indexes_.cancel();
 		});

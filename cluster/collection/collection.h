@@ -69,13 +69,17 @@ public:
 	IndexBuilder &indexes() { return indexes_; }
 	UsageMeter &usage() { return usage_; }
 
-	/* On a single node: applies the edit, with its payload index. False if nothing had to change. */
+	/* On a single node: applies the edit, with its payload index. False if nothing had to change.
+	 * It is one attempt of a TimedChange. */
 	bool edit(const CollectionEdit &edit, const ChangeRules &rules);
 
 	/* On a peer: makes the tables follow newer metadata. Large indexes are built in the background. */
 	void adopt(const model::CollectionMetadata &wanted);
 
-	/* On a peer that has started beside a reader. `retired` are the shards whose old tables are still there. */
+	/* Whether an application's transaction keeps this peer's vectors or payload indexes behind the metadata. */
+	bool is_held_back() const { return is_held_back_; }
+
+	/* After a start beside a reader. `retired` are the shards whose old tables are still there. */
 	void resume_renewal_of_views(const std::vector<model::ShardId> &retired);
 
 	/* Drops its tables. From then on, and meanwhile, calls throw collection_not_found. If that
@@ -210,10 +214,12 @@ private:
 	std::atomic<bool> in_doubt_ = false; /* whether state_ is what the catalog says */
 
 	std::map<model::ShardId, std::string> retired_; /* the definitions of retired tables, or ""; under changing_ */
+	postgres::LockHolders obstacles_;               /* of the last adoption that failed; under changing_ */
+	std::atomic<bool> is_held_back_ = false;
 
 	scheduling::TableTurns turns_;
 	std::atomic<bool> are_views_due_ = false; /* their renewal is queued */
-	std::mutex changing_;                     /* held while the configuration changes */
+	std::timed_mutex changing_;               /* held while the configuration changes */
 	scheduling::ChangesFirstMutex columns_; /* shared by local statements of updates, exclusive to changes of columns */
 
 	IndexBuilder indexes_{*this, context_, turns_};

@@ -11,7 +11,7 @@ namespace vecext::collection {
  * A thread that needs several takes them in the order of the names. */
 class FixedTables {
 public:
-	/* Waits for an index build. Throws if `stop` is set first. The collection outlives it. */
+	/* Waits for a running change and for other snapshots. Throws if `stop` is set first. The collection outlives it. */
 	FixedTables(Collection &collection, std::atomic<bool> &stop);
 	~FixedTables() { collection_.exchange_snapshot_stop(nullptr); }
 

@@ -13,10 +13,12 @@
 #include "collection/catalog/catalog_script.h"
 #include "collection/catalog/index_placement.h"
 #include "collection/catalog/optimizer_options.h"
+#include "collection/catalog/timed_change.h"
 #include "collection/index_removal.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
 #include "postgres/own_names.h"
+#include "postgres/retry_on_lock.h"
 #include "postgres/sql_error.h"
 #include "shard/local_shard.h"
 #include "shard/sql/text_sql.h"
@@ -94,20 +96,27 @@ void IndexBuilder::build_at_once(const scheduling::TableTurns::Turn &, const std
 	const auto on_local_shards = [&all = now->shards.local()](const auto &work) {
 		scheduling::run_parallel(all.size(), all.size(), [&](size_t i) { work(*all[i]); });
 	};
-	const std::string limit = context_.network ? kPeerLockLimit : "";
+	const std::string limit = kPeerLockLimit;
+	model::Deadline deadline = TimedChange::deadline();
 	const auto drop = [&](shard::LocalShard &shard) {
 		const std::string name = in_storage(index_name(now->stored.number, shard, index->suffix));
-		shard.change_table(limit + "DROP INDEX IF EXISTS " + name + ", " + name + shard::kScoringIndex);
+		shard.change_table(limit + "DROP INDEX IF EXISTS " + name + ", " + name + shard::kScoringIndex, deadline);
 	};
 	try {
 		on_local_shards([&](shard::LocalShard &shard) {
 			drop(shard);
 			for (const auto &part : field_indexes(path, *index))
 				shard.change_table(limit + "CREATE INDEX " + index_name(now->stored.number, shard, part.first) +
-								   " ON " + shard.table() + " " + postgres::with_own_class(part.second));
+									   " ON " + shard.table() + " " + postgres::with_own_class(part.second),
+								   deadline);
 		});
 		index->key_version = shard::kKeyVersion;
-	} catch (const model::Error &) {
+		TimedChange::allow_last_step();
+	} catch (const model::Error &error) {
+		TimedChange::allow_last_step();
+		if (postgres::is_lock_failure(error) || (error.kind() == model::ErrorKind::kTimeout && deadline.is_over()))
+			return; /* the background build replaces what some shards have got */
+		deadline = TimedChange::deadline();
 		try {
 			on_local_shards(drop);
 		} catch (const model::Error &) { /* the first says more */
@@ -263,6 +272,12 @@ bool IndexBuilder::lacks_field_index(const std::string &path) const
 	return found->second.key_version == kNotBuilt;
 }
 
+bool IndexBuilder::await_field_index(const std::string &path, model::Deadline deadline) const
+{
+	scheduling::wait_until(deadline, [&] { return is_ending() || !lacks_field_index(path); });
+	return !lacks_field_index(path);
+}
+
 void IndexBuilder::submit_build(const std::string &suffix, const MissingIndex &index)
 {
 	submit_build(*context_.worker, suffix, index.task, index.subject,
@@ -331,6 +346,23 @@ void IndexBuilder::interrupt()
 {
 	interruptions_++;
 	cancel();
+}
+
+/* The exchange of two indexes sleeps while it waits; see index_removal.h. */
+bool IndexBuilder::is_stalled()
+{
+	constexpr std::chrono::milliseconds kLookPeriod{200};
+	static constexpr char kStall[] =
+		"SELECT FROM pg_stat_activity a WHERE pid = {} AND (wait_event_type = 'Lock' OR wait_event = 'PgSleep')"
+		" AND clock_timestamp() - interval '{} ms' > CASE wait_event WHEN 'PgSleep' THEN query_start"
+		" ELSE (SELECT min(waitstart) FROM pg_locks l WHERE l.pid = a.pid) END";
+	const auto now = std::chrono::steady_clock::now();
+	const int backend = building_backend_;
+	if (backend == 0 || now < next_look_)
+		return false;
+	next_look_ = now + kLookPeriod;
+	const auto age = std::chrono::duration_cast<std::chrono::milliseconds>(now - building_since_.load());
+	return context_.catalog->read(fmt::format(kStall, backend, std::max(age / 2, kLookPeriod).count())).rows() > 0;
 }
 
 /* With the collection, or with the process, which cancels what is built. */
@@ -450,6 +482,9 @@ void IndexBuilder::build_on_bare(Connection &connection, const shard::LocalShard
 void IndexBuilder::replace_index(Connection &connection, const shard::LocalShard &shard, const std::string &name,
 								 const std::string &definition)
 {
+	building_since_ = std::chrono::steady_clock::now();
+	building_backend_ = connection.backend();
+	const std::shared_ptr<void> at_end(nullptr, [this](void *) { building_backend_ = 0; });
 	const std::string next = name + kNextIndex;
 	if (!definition.empty())
 		require_room_for_build(connection, in_storage(next));

@@ -38,8 +38,10 @@ public:
 
 	/* Whether the field's index is still to be built here. Throws the error of a failed build. */
 	bool lacks_field_index(const std::string &path) const;
+	bool await_field_index(const std::string &path, model::Deadline deadline) const; /* false if it still lacks it */
 
-	/* Within a change, before the catalog has the index. A peer that fails leaves it to the background. */
+	/* Within a change, before the catalog has the index. A build that meets a lock, or outlasts the TimedChange, is
+	 * left to the background. On a peer, so is any that fails. */
 	void build_at_once(const scheduling::TableTurns::Turn &held, const std::string &path, shard::PayloadIndex *index);
 
 	/* After a change: starts a build for each index that is wanted in a new way, and sets the new placements. */
@@ -55,6 +57,10 @@ public:
 	/* Both cancel the running builds' statements. After interrupt(), the builds begin again. */
 	void cancel();
 	void interrupt();
+
+	/* Whether the running build has waited for other transactions for longer than it has worked. To begin it again then
+	 * costs less than the wait has. False behind a pooler, which hides the session. For one change at a time. */
+	bool is_stalled();
 
 	/* Sets the indexes' placements and the tables' options. A failure is logged, and the next change tries again. */
 	void place();
@@ -89,6 +95,9 @@ private:
 	scheduling::TableTurns &turns_;
 	IndexBuilds builds_;
 	std::atomic<uint64_t> interruptions_ = 0;
+	std::atomic<int> building_backend_ = 0; /* during replace_index() */
+	std::atomic<std::chrono::steady_clock::time_point> building_since_;
+	std::chrono::steady_clock::time_point next_look_; /* of is_stalled() */
 	std::mutex partial_mutex_;
 	std::map<std::string, std::chrono::steady_clock::time_point> partial_known_until_; /* those built or queued */
 	std::mutex placing_;

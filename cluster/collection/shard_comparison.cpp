@@ -4,7 +4,8 @@
 #include "collection/shard_comparison.h"
 
 #include <algorithm>
-#include <thread>
+
+#include "base/scheduling/retries.h"
 
 namespace vecext::collection {
 
@@ -119,7 +120,7 @@ private:
 	{
 		Ids open = judge(ids, look, {ids.begin(), ids.end()});
 		for (int looks = 0; looks < kMostLooks && !open.empty(); looks++) {
-			std::this_thread::sleep_for(looks * kPauseStep);
+			scheduling::pause_for(looks * kPauseStep);
 			look = look_at({.ids = open, .since = *positions_in(look).begin()});
 			open = judge(open, look, touched_in(look));
 		}

@@ -8,6 +8,7 @@
 #include "collection/attached/mapping.h"
 #include "collection/attached/refusals.h"
 #include "collection/catalog/catalog_script.h"
+#include "collection/catalog/timed_change.h"
 #include "collection/metadata/placement.h"
 #include "collection/sql_watch.h"
 #include "model/error.h"
@@ -174,30 +175,48 @@ model::ClusterState TableOfContent::state() const
 	return state;
 }
 
-ChangeOutcome TableOfContent::apply(const MetadataChange &change)
+ChangeOutcome TableOfContent::apply(const MetadataChange &change, model::Deadline::Time until)
 {
-	/* An edit may build an index for minutes, so it waits only for edits of the same collection. */
-	if (const auto *request = std::get_if<EditCollection>(&change)) {
-		const std::shared_ptr<Collection> collection = get(request->name);
-		const bool changed = collection->edit(request->edit, rules());
-		if (retries_index_builds(change))
-			collection->indexes().resume();
-		return {.changed = changed, .collection = collection->name()};
-	}
+	const auto *edit = std::get_if<EditCollection>(&change);
 	const auto *deletion = std::get_if<DropCollection>(&change);
-	const std::shared_ptr<Collection> doomed = deletion ? opened(deletion->name) : nullptr;
-	if (!doomed)
-		return apply_in_order(change, nullptr);
+	const std::shared_ptr<Collection> subject = edit ? get(edit->name) : deletion ? opened(deletion->name) : nullptr;
+	const TimedChange timed(until);
 	ChangeOutcome outcome;
-	context_.catalog->change_beside_readers(doomed->state()->stored,
-											[&] { outcome = apply_in_order(change, doomed.get()); });
+	TimedChange::repeat([&] {
+		if (subject)
+			await_tables(change, state());
+		/* An edit may build an index for minutes, so it waits only for edits of the same collection. */
+		outcome = edit ? ChangeOutcome{subject->edit(edit->edit, rules()), subject->name()}
+					   : apply_in_order(change, subject.get());
+	});
+	if (edit && retries_index_builds(change))
+		subject->indexes().resume();
 	return outcome;
+}
+
+void TableOfContent::await_tables(const MetadataChange &change, model::ClusterState state) const
+{
+	ChangeOutcome outcome;
+	try {
+		outcome = apply_change(change, rules(), &state);
+	} catch (const model::Error &) {
+		return;
+	}
+	const std::shared_ptr<Collection> collection = outcome.changed ? opened(outcome.collection) : nullptr;
+	const StatePtr now = collection ? collection->state() : nullptr;
+	if (!now || now->stored.attached)
+		return;
+	const auto wanted = state.collections.find(outcome.collection);
+	const bool stays = wanted != state.collections.end() && wanted->second->number == collection->number();
+	const StoredCollection after =
+		stays ? changed_collection(now->stored, *wanted->second, peer_id()) : StoredCollection{};
+	TimedChange::await_holders(pool(), locks_for_change(now->stored, after));
 }
 
 /* While a deletion has waited, a new collection may have taken the name of the `doomed` one. */
 ChangeOutcome TableOfContent::apply_in_order(const MetadataChange &change, const Collection *doomed)
 {
-	const std::lock_guard lock(ordering_);
+	const auto lock = TimedChange::lock(ordering_);
 	settle_doubts();
 	if (doomed && opened(doomed->name()).get() != doomed)
 		return {.changed = false, .collection = doomed->name()};
@@ -294,6 +313,17 @@ StoredCollection TableOfContent::plan(const AddCollection &added, const Amendmen
 
 void TableOfContent::create_from(const StagedShards &staged, const AddCollection &added, const Amendment &amendment,
 								 Existing existing)
+{
+	const TimedChange timed(TimedChange::Time::max());
+	TimedChange::repeat([&] {
+		if (existing == Existing::kReplace)
+			await_tables(DropCollection{added.name}, state());
+		enter_staged(staged, added, amendment, existing);
+	});
+}
+
+void TableOfContent::enter_staged(const StagedShards &staged, const AddCollection &added, const Amendment &amendment,
+								  Existing existing)
 {
 	const std::lock_guard lock(ordering_);
 	settle_doubts();

@@ -35,8 +35,12 @@ public:
 				   std::shared_ptr<peer::Network> network = nullptr,
 				   std::shared_ptr<shard::LocalReplicas> replicas = nullptr);
 
-	/* On a single node: applies the change, durably. */
-	ChangeOutcome apply(const MetadataChange &change);
+	/* On a single node: applies the change, durably. After kTimeout, nothing has changed. */
+	ChangeOutcome apply(const MetadataChange &change, model::Deadline::Time until = model::Deadline::Time::max());
+
+	/* Within a TimedChange: waits for the applications' transactions that would keep the local tables from following
+	 * this change of `state`. It holds nothing meanwhile. It leaves a wrong change for the caller to refuse. */
+	void await_tables(const MetadataChange &change, model::ClusterState state) const;
 
 	/* Make one part equal to `wanted`: the collection of this name, which may be absent there, or
 	 * the peers, aliases, quota and write lock. Different parts may be adopted side by side. */
@@ -88,6 +92,8 @@ public:
 	void end_calls();
 
 private:
+	void enter_staged(const StagedShards &staged, const AddCollection &added, const Amendment &amendment,
+					  Existing existing);
 	ChangeOutcome apply_in_order(const MetadataChange &change, const Collection *doomed);
 	using Aliases = std::map<std::string, std::string>; /* to names of collections */
 
@@ -106,7 +112,7 @@ private:
 	postgres::Heartbeat heartbeat_;
 	CollectionContext context_;
 	WriteGate write_gate_;
-	std::mutex ordering_;                /* held by apply() from reading the list until it has changed */
+	std::timed_mutex ordering_;          /* held by apply() from reading the list until it has changed */
 	std::mutex changing_;                /* held while the maps change, and enough to read them */
 	std::atomic<bool> in_doubt_ = false; /* whether a change that failed was committed */
 	mutable std::shared_mutex mutex_;

@@ -5,6 +5,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include "base/scheduling/lanes.h"
+#include "collection/catalog/timed_change.h"
 #include "collection/metadata/placement.h"
 #include "collection/table_of_content.h"
 #include "dispatch/peer_report.h"
@@ -20,7 +22,7 @@ using model::PeerId;
 
 namespace {
 
-constexpr std::chrono::seconds kWaitForAnswer{2}, kWaitForSuspect{1};
+constexpr std::chrono::seconds kWaitForAnswer{2}, kWaitForSuspect{1}, kLeastWaitForPeers{1};
 constexpr uint32_t kFirstLevelWithReport = 5;
 
 template <class Edit> const Edit *edit_of(const MetadataChange &change)
@@ -101,12 +103,14 @@ Cluster::Cluster(collection::TableOfContent &toc, consensus::Store &store, peer:
 
 collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chrono::seconds timeout)
 {
+	Clock::time_point until = Clock::now() + timeout;
 	require_membership();
 	check_beforehand(change);
+	await_own_tables(change, scheduling::Worker::arrival() + timeout);
 	collection::ChangeRules rules = toc_.rules();
 	if (collection::places_new_shards(change))
 		rules.unfit = unfit_peers();
-	Clock::time_point until = Clock::now() + timeout;
+	until = std::max(until, Clock::now() + kLeastWaitForPeers);
 	const bool adds =
 		std::holds_alternative<collection::AddCollection>(change) || edit_of<collection::CreateVectorName>(change);
 	collection::ChangeOutcome outcome;
@@ -124,8 +128,8 @@ collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chro
 	try {
 		const Round round = await_change(change, outcome.collection, revision, until);
 		outcome.is_late = !round.waiting.empty();
-		if (round.reached.contains(toc_.peer_id()))
-			return outcome;
+		outcome.is_late_here = !round.reached.contains(toc_.peer_id());
+		return outcome;
 	} catch (const model::Error &error) {
 		if (!grown)
 			throw model::internal(std::string("the change is committed, but a peer cannot apply it yet: ") +
@@ -133,10 +137,26 @@ collection::ChangeOutcome Cluster::apply(const MetadataChange &change, std::chro
 		take_back(change, *grown, timeout);
 		throw;
 	}
-	throw model::Error(
-		model::ErrorKind::kTimeout,
-		fmt::format("the change is committed, but this peer has not applied it within {} seconds; it keeps trying",
-					timeout.count()));
+}
+
+void Cluster::apply_here(const MetadataChange &change, std::chrono::seconds timeout)
+{
+	if (apply(change, timeout).is_late_here)
+		throw model::Error(
+			model::ErrorKind::kUnavailable,
+			fmt::format("the change is committed, but this peer has not applied it within {} seconds; it keeps trying",
+						timeout.count()));
+}
+
+/* The client's next request expects the change on this peer. Before the commit, a timeout still leaves no trace.
+ * A deletion and a change of shards take effect beside readers. */
+void Cluster::await_own_tables(const MetadataChange &change, Clock::time_point until)
+{
+	if (!std::holds_alternative<collection::EditCollection>(change) &&
+		!std::holds_alternative<collection::AddCollection>(change))
+		return;
+	const collection::TimedChange timed(until);
+	toc_.await_tables(change, *store_.state());
 }
 
 /* What a change drops cannot be taken back, so the likely refusals are looked for first. */
@@ -237,7 +257,7 @@ void Cluster::await_revision(const std::string &name, model::Revision revision, 
 
 bool Cluster::await_field_index(const std::string &name, const std::string &path, Clock::time_point until)
 {
-	progress::Goal goal = goal_of(name, toc_.get(name)->metadata()->revision);
+	progress::Goal goal = goal_of(name, collection::collection_named(*store_.state(), name)->revision);
 	goal.set_field(path);
 	return await_peers(members(), goal, until).waiting.empty();
 }
@@ -259,7 +279,7 @@ void Cluster::ask_peers(const progress::Goal &goal, Clock::time_point until, Rou
 	std::exception_ptr failure;
 	for (const auto &[peer, call] : start_calls(round->waiting, kAppliedMethod, goal.SerializeAsString(), until)) {
 		try {
-			const progress::Progress answer = call ? answer_of<progress::Progress>(*call) : local_.await(goal);
+			const progress::Progress answer = call ? answer_of<progress::Progress>(*call) : local_.await(goal, until);
 			if (!answer.reached())
 				continue;
 			round->reached.insert(peer);

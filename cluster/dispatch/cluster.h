@@ -22,8 +22,11 @@ public:
 	Cluster(collection::TableOfContent &toc, consensus::Store &store, peer::Network &network,
 			replication::Replication &replication);
 
-	/* If a peer's PostgreSQL refuses a new collection or vector, the change is taken back. */
+	/* If a peer's PostgreSQL refuses a new collection or vector, the change is taken back. After kTimeout, nothing
+	 * has changed. A committed change is a success, even if it is late. */
 	collection::ChangeOutcome apply(const collection::MetadataChange &change, std::chrono::seconds timeout);
+	/* The same for a caller that goes on with this peer's tables. Throws kUnavailable if they are late. */
+	void apply_here(const collection::MetadataChange &change, std::chrono::seconds timeout);
 
 	/* Whether all peers that answer built the index in time. Throws the error of a failed build. */
 	bool await_field_index(const std::string &name, const std::string &path, Clock::time_point until);
@@ -79,6 +82,7 @@ private:
 
 	bool is_removed() const;
 	std::set<model::PeerId> members() const;
+	void await_own_tables(const collection::MetadataChange &change, Clock::time_point until);
 	void check_beforehand(const collection::MetadataChange &change);
 	void require_running_source(const std::string &name, const model::ShardOperation &operation);
 	void confirm_as_leader(const std::string &name, std::optional<model::ShardId> shard);

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "base/scheduling/retries.h"
 #include "collection/metadata/migration_steps.h"
 #include "collection/metadata/rebalance.h"
 #include "collection/metadata/shard_changes.h"
@@ -114,10 +115,10 @@ std::shared_ptr<const CollectionMetadata> Cluster::watch(
 	const std::string &name, const std::function<bool(const CollectionMetadata &)> &condition,
 	Clock::time_point until) const
 {
-	for (;; std::this_thread::sleep_for(kWatchPeriod)) {
+	for (scheduling::Retries looks(until, scheduling::every(kWatchPeriod));;) {
 		if (auto collection = collection::collection_named(*store_.state(), name); condition(*collection))
 			return collection;
-		if (Clock::now() >= until)
+		if (!looks.pause_or_expire())
 			return nullptr;
 		require_membership();
 	}
@@ -170,7 +171,7 @@ bool Cluster::change_shards(const std::string &name, const model::ShardOperation
 	const auto settled = watch(
 		own_name, [&](const CollectionMetadata &collection) { return has_settled(operation, collection); }, until);
 	if (!settled && (switches || is_one_of<model::DropReplica>(operation)))
-		throw model::Error(model::ErrorKind::kTimeout,
+		throw model::Error(model::ErrorKind::kUnavailable,
 						   fmt::format("the change has begun, but has not ended within {} seconds", timeout.count()));
 	if (!settled)
 		return false;
@@ -182,7 +183,7 @@ bool Cluster::change_shards(const std::string &name, const model::ShardOperation
 void Cluster::lead_shard(const std::string &name, model::ShardId shard, const std::atomic<bool> &stop)
 {
 	const model::PeerId self = toc_.peer_id();
-	for (; !stop; std::this_thread::sleep_for(kClaimPeriod)) {
+	for (; !stop; scheduling::pause_for(kClaimPeriod)) {
 		require_membership();
 		CollectionMetadata next = *collection::collection_named(*store_.state(), name);
 		const model::ShardPlacement before = collection::shard_in(&next, shard);

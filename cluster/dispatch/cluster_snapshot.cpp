@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/scheduling/retries.h"
 #include "collection/table_of_content.h"
 #include "dispatch/cluster.h"
 #include "peer/messages.h"
@@ -15,7 +16,6 @@ namespace vecext::dispatch {
 namespace {
 
 constexpr std::chrono::seconds kWaitForProof{5};
-constexpr std::chrono::milliseconds kProofPollPeriod{10};
 
 /* The shards that the peer may serve, with the stamps of their tables. */
 std::map<model::ShardId, model::Stamp> readable_tables(const model::CollectionMetadata &collection, model::PeerId peer)
@@ -60,12 +60,11 @@ void Cluster::confirm_tables(const std::string &name, std::optional<model::Shard
 		if (!try_to_catch_up(store_))
 			for (const std::string &each : name.empty() ? toc_.names() : std::vector{own_name})
 				confirm_as_leader(each, shard);
-		const Clock::time_point until = Clock::now() + kWaitForProof;
-		while (replication_.is_suspended() || !have_same_replicas(toc_, *store_.state(), own_name)) {
-			if (Clock::now() >= until)
-				throw model::internal("its tables have not followed the last change of its replicas");
-			std::this_thread::sleep_for(kProofPollPeriod);
-		}
+		const auto has_followed = [&] {
+			return !replication_.is_suspended() && have_same_replicas(toc_, *store_.state(), own_name);
+		};
+		if (!scheduling::wait_until(Clock::now() + kWaitForProof, has_followed))
+			throw model::internal("its tables have not followed the last change of its replicas");
 	} catch (const model::Error &error) {
 		if (error.kind() == model::ErrorKind::kNotFound)
 			throw;

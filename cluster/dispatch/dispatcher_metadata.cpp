@@ -37,13 +37,12 @@ void admit(TableOfContent &toc, const collection::MetadataChange &change)
 }
 
 /* On a single node, these can wait for a dump or an index build. */
-void enter_lane_of(const collection::MetadataChange &change)
+void enter_lane_of(const collection::MetadataChange &change, Cluster::Clock::time_point until)
 {
 	const auto *edit = std::get_if<collection::EditCollection>(&change);
 	const auto *deletion = std::get_if<collection::DropCollection>(&change);
 	if (edit || deletion)
-		scheduling::Worker::enter_lane("changes of collection `" + (edit ? edit->name : deletion->name) + "`",
-									   Cluster::Clock::now() + bounded(UINT64_MAX));
+		scheduling::Worker::enter_lane("changes of collection `" + (edit ? edit->name : deletion->name) + "`", until);
 }
 
 /* Every change of metadata passes here, except those of shards. */
@@ -51,9 +50,10 @@ collection::ChangeOutcome submit(TableOfContent &toc, Cluster *cluster, const co
 								 Timeout timeout)
 {
 	admit(toc, change);
+	const auto until = scheduling::Worker::arrival() + std::max(bounded(timeout, UINT64_MAX), std::chrono::seconds(1));
 	if (!cluster)
-		enter_lane_of(change);
-	collection::ChangeOutcome outcome = cluster ? cluster->apply(change, bounded(timeout)) : toc.apply(change);
+		enter_lane_of(change, until);
+	collection::ChangeOutcome outcome = cluster ? cluster->apply(change, bounded(timeout)) : toc.apply(change, until);
 	if (outcome.error)
 		throw model::Error(*outcome.error);
 	return outcome;
@@ -63,14 +63,18 @@ collection::ChangeOutcome submit(TableOfContent &toc, Cluster *cluster, const co
 model::UpdateResult submit_edit(TableOfContent &toc, Cluster *cluster, const collection::EditCollection &change,
 								const model::UpdateParams &params)
 {
-	const auto until = Cluster::Clock::now() + bounded(params.timeout_seconds, model::kDefaultUpdateTimeout);
+	const auto until = scheduling::Worker::arrival() + bounded(params.timeout_seconds, model::kDefaultUpdateTimeout);
 	const collection::ChangeOutcome outcome = submit(toc, cluster, change, params.timeout_seconds);
 	const std::string &name = outcome.collection;
-	const uint64_t operation = toc.get(name)->state()->operation_id();
+	const std::shared_ptr<collection::Collection> edited = toc.get(name);
+	const uint64_t operation = edited->state()->operation_id();
 	if (!params.wait)
 		return {operation, model::UpdateStatus::kAcknowledged};
 	const auto *index = std::get_if<collection::CreateFieldIndex>(&change.edit);
-	const bool is_late = cluster && index ? !cluster->await_field_index(name, index->path, until) : outcome.is_late;
+	bool is_late = outcome.is_late;
+	if (index)
+		is_late = cluster ? !cluster->await_field_index(name, index->path, until)
+						  : !edited->indexes().await_field_index(index->path, until);
 	return {operation, is_late ? model::UpdateStatus::kWaitTimeout : model::UpdateStatus::kCompleted};
 }
 

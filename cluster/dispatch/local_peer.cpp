@@ -7,6 +7,7 @@
 
 #include <algorithm>
 
+#include "base/scheduling/retries.h"
 #include "collection/metadata/placement.h"
 #include "collection/replica_service.h"
 #include "collection/reports.h"
@@ -278,12 +279,12 @@ std::string LocalPeer::dependent_object(const std::string &name)
 	return toc_.catalog().dependent_object(name).value_or("");
 }
 
-progress::Progress LocalPeer::await(const progress::Goal &goal)
+progress::Progress LocalPeer::await(const progress::Goal &goal, Clock::time_point until)
 {
 	progress::Progress answer;
 	if (goal.has_write_lock())
 		enforce_write_lock(goal.revision(), write_lock_from(goal.write_lock()));
-	else if (!await_tables(goal, Clock::now() + kWaitForGoal))
+	else if (!await_tables(goal, std::min(until, Clock::now() + kWaitForGoal)))
 		return answer;
 	answer.set_reached(true);
 	answer.set_revision(store_.state()->revision);
@@ -293,7 +294,7 @@ progress::Progress LocalPeer::await(const progress::Goal &goal)
 bool LocalPeer::await_tables(const progress::Goal &goal, Clock::time_point until)
 {
 	if (!reconciler_.await(goal.collection(), goal.revision(), until))
-		return false;
+		return has_dropped(goal);
 	if (goal.all_collections())
 		reconciler_.await_all(goal.revision(), until);
 	if (const auto found = toc_.find(goal.collection()); found && goal.retry_builds())
@@ -302,10 +303,16 @@ bool LocalPeer::await_tables(const progress::Goal &goal, Clock::time_point until
 		 next++)
 		if (!reconciler_.await_attempt(goal.collection(), next, until))
 			return false;
-	for (; !is_built(goal); std::this_thread::sleep_for(kBuildPollPeriod))
-		if (Clock::now() >= until)
-			return false;
-	return true;
+	return scheduling::wait_until(
+		until, [&] { return is_built(goal); }, scheduling::every(kBuildPollPeriod));
+}
+
+/* For clients, a collection is gone after the first attempt to drop it. Its tables follow when their readers are done. */
+bool LocalPeer::has_dropped(const progress::Goal &goal)
+{
+	const std::string &name = goal.collection();
+	return name != Reconciler::kShared && reconciler_.await_attempt(name, goal.revision(), Clock::now()) &&
+		   !store_.state()->collections.contains(name) && !toc_.find(name);
 }
 
 bool LocalPeer::is_initializing(const std::string &name)

@@ -60,7 +60,7 @@ public:
 	~LocalPeer();
 
 	/* The answers of progress.proto. */
-	progress::Progress await(const progress::Goal &goal);
+	progress::Progress await(const progress::Goal &goal, Clock::time_point until = Clock::time_point::max());
 	progress::QuotaUsage quota_usage();
 	progress::Report report();
 	progress::Transfers transfers(const std::string &name);
@@ -80,6 +80,7 @@ private:
 	void serve(peer::Network &network);
 	void adopt(const std::string &name, const model::ClusterState &state);
 	void enforce_write_lock(model::Revision revision, const std::optional<model::WriteLock> &lock);
+	bool has_dropped(const progress::Goal &goal);
 	bool await_tables(const progress::Goal &goal, Clock::time_point until);
 	bool is_initializing(const std::string &name);
 	bool is_built(const progress::Goal &goal);

@@ -7,8 +7,8 @@
 
 #include <algorithm>
 #include <deque>
-#include <thread>
 
+#include "base/scheduling/retries.h"
 #include "collection/table_of_content.h"
 #include "maintenance/rollback_guard.h"
 #include "peer/messages.h"
@@ -202,7 +202,7 @@ std::shared_ptr<collection::Collection> NameLease::find(const std::string &name,
 				model::ErrorKind::kUnavailable,
 				fmt::format("peer {} has not applied the last change of `{}` yet", toc_.peer_id(), name));
 		toc_.pool().expect_update();
-		std::this_thread::sleep_for(5 * kNamesPollPeriod);
+		scheduling::pause_for(5 * kNamesPollPeriod, until);
 	}
 }
 
@@ -225,7 +225,7 @@ NameLease::NamesPtr NameLease::acquire(Clock::time_point oldest, Clock::time_poi
 		const tracing::Wait waiting("names");
 		const std::unique_lock turn(renewing_, until);
 		if (turn && !held_since(oldest) && !try_renewal(until))
-			std::this_thread::sleep_for(kNamesRetryPause);
+			scheduling::pause_for(kNamesRetryPause, until);
 	}
 }
 
@@ -254,16 +254,16 @@ void NameLease::ask_for_mark()
 
 void NameLease::announce(model::Revision revision, Clock::time_point until)
 {
-	for (; Clock::now() < until; std::this_thread::sleep_for(kNamesRetryPause)) {
+	for (; Clock::now() < until; scheduling::pause_for(kNamesRetryPause, until)) {
 		Witnesses witnesses(network_, *store_.state(), revision, true);
 		if (!witnesses.await(witnesses.total / 2 + 1, until))
 			continue;
 		const Clock::time_point expiry = Clock::now() + kLength * 11 / 10;
 		if (!witnesses.await(witnesses.total, expiry))
-			std::this_thread::sleep_until(expiry);
+			scheduling::pause_for(std::chrono::ceil<std::chrono::milliseconds>(expiry - Clock::now()));
 		return;
 	}
-	throw model::Error(model::ErrorKind::kTimeout,
+	throw model::Error(model::ErrorKind::kUnavailable,
 					   "the change is committed, but a majority of the peers has not confirmed it in time");
 }
 
@@ -272,7 +272,7 @@ std::string NameLease::answer(std::string_view bytes, model::PeerId caller)
 	const auto request = peer::parse<progress::NamesRequest>(bytes);
 	const Clock::time_point until = Clock::now() + kWaitForAnnounced;
 	for (; request.waits() && store_.state()->revision < request.revision();
-		 std::this_thread::sleep_for(kNamesPollPeriod)) {
+		 scheduling::pause_for(kNamesPollPeriod, until)) {
 		/* Other peers use the new meaning already, so this one should not wait for its lease to end. */
 		revoked_at_ = Clock::now();
 		if (Clock::now() >= until)

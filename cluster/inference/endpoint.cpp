@@ -47,7 +47,7 @@ std::string Endpoint::post(std::string json, const std::string &model_name, mode
 
 http_client::Answer Endpoint::send_with_retries(const http_client::Request &request)
 {
-	for (http_client::Retries retries(options_.stop, options_.retries, request.deadline);;) {
+	for (scheduling::Retries retries(request.deadline, http_client::pauses(options_.retries), options_.stop);;) {
 		try {
 			http_client::Answer answer = send_once(request);
 			if (!http_client::is_passing_status(answer.head.status) ||

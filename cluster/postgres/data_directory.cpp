@@ -23,6 +23,7 @@
 #include "base/files/small_file.h"
 #include "base/process/bundle.h"
 #include "base/process/named_user.h"
+#include "base/scheduling/retries.h"
 #include "postgres/disk_reserve.h"
 
 namespace vecext::postgres {
@@ -358,12 +359,11 @@ void DataDirectory::remove_stale_locks() const
 
 void DataDirectory::await_former_server() const
 {
-	const auto give_up = std::chrono::steady_clock::now() + kFormerServerTime;
+	scheduling::Retries looks(std::chrono::steady_clock::now() + kFormerServerTime);
 	for (std::vector<pid_t> left; !(left = server_processes(data_)).empty();) {
-		if (std::chrono::steady_clock::now() > give_up)
-			fail("process " + std::to_string(left.front()) + " still runs in " + data_);
 		end_orphans();
-		std::this_thread::sleep_for(std::chrono::milliseconds(20));
+		if (!looks.pause_or_expire())
+			fail("process " + std::to_string(left.front()) + " still runs in " + data_);
 	}
 }
 

@@ -1,11 +1,12 @@
 /*
- * lock_holders.h: waits for the transactions that use some tables, without asking for a lock.
+ * lock_holders.h: the transactions that have locked some tables, found without asking for a lock.
  *
  * A statement that waits for an exclusive lock makes all later ones wait too, and a dump or a report can take hours.
  * Background processes do not count here, because they give way to such a statement.
  */
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -13,12 +14,34 @@
 
 namespace vecext::postgres {
 
-/* Both take names of tables with their schemas, and a LIKE pattern for an application_name. */
+struct WantedLocks {
+	std::vector<std::string> relations; /* as SQL writes them, with their schemas; they need not exist */
+	bool admit_readers = false;         /* SHARE instead of ACCESS EXCLUSIVE */
+};
 
-bool is_locked_by(Pool &pool, const std::vector<std::string> &tables, const std::string &application);
+/* Later transactions never join the set, so a wait for its end cannot starve. For one thread at a time.
+ * Its calls throw what the pool throws. The pool outlives it. */
+class LockHolders {
+public:
+	enum class Of : uint8_t { kApplications, kSidecars };
 
-/* Waits until the present holders have ended, except those of that application. If that takes over a second, it logs
- * one of them. Pool::end_calls() makes it throw. */
-void await_lock_holders(Pool &pool, const std::vector<std::string> &tables, const std::string &except_application);
+	LockHolders() = default;
+	/* Those that are in the way now. */
+	LockHolders(Pool &pool, const WantedLocks &wanted, Of whose = Of::kApplications, Deadline deadline = kNoDeadline);
+
+	bool empty() const { return holders_.empty(); }
+	bool have_ended(Deadline deadline = kNoDeadline); /* looks again */
+
+	/* As in "process 7, which has locked qdrant.c". The set must not be empty. */
+	const std::string &first() const;
+
+private:
+	using Holders = std::map<std::string, std::string>; /* descriptions, by transaction */
+	Holders look(Deadline deadline) const;
+
+	Pool *pool_ = nullptr;
+	std::string query_;
+	Holders holders_;
+};
 
 } /* namespace vecext::postgres */

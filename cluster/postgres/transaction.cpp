@@ -23,20 +23,21 @@ std::string new_token()
 
 /* False if an earlier attempt has committed it. The backend of that attempt may not have noticed
  * the loss yet. The lock tells so at once, where the INSERT would wait for it without end. */
-bool claim(Connection &connection, const std::string &token)
+bool claim(Connection &connection, const std::string &token, Deadline deadline)
 {
-	if (connection.command("SELECT pg_try_advisory_xact_lock(" + token + ")").text(0, 0) != "t")
+	if (connection.command("SELECT pg_try_advisory_xact_lock(" + token + ")", deadline).text(0, 0) != "t")
 		throw ConnectionLost("a transaction whose connection was lost goes on");
 	const std::string insert = "INSERT INTO qdrant_storage.commits VALUES (" + token + ")";
-	return connection.command(insert + " ON CONFLICT DO NOTHING RETURNING token").rows() == 1;
+	return connection.command(insert + " ON CONFLICT DO NOTHING RETURNING token", deadline).rows() == 1;
 }
 
-void run_in_transaction(Connection &connection, const std::function<void(Connection &)> &work, const std::string &token)
+void run_in_transaction(Connection &connection, const std::function<void(Connection &)> &work, const std::string &token,
+						Deadline deadline)
 {
-	connection.command("BEGIN ISOLATION LEVEL READ COMMITTED");
+	connection.command("BEGIN ISOLATION LEVEL READ COMMITTED", deadline);
 	try {
-		if (claim(connection, token)) {
-			connection.command(std::string(kLiftTimeLimits) + ";" + kForgetOldTokens);
+		if (claim(connection, token, deadline)) {
+			connection.command(std::string(kLiftTimeLimits) + ";" + kForgetOldTokens, deadline);
 			work(connection);
 		}
 		connection.command("COMMIT");
@@ -51,21 +52,30 @@ void run_in_transaction(Connection &connection, const std::function<void(Connect
 
 } /* namespace */
 
-void run_once(Pool &pool, const std::function<void(Connection &)> &work)
+void run_once(Pool &pool, const std::function<void(Connection &)> &work, Deadline deadline)
 {
 	const std::string token = new_token();
-	bool has_begun = false;
+	bool has_begun = false, is_in_doubt = false;
 	const auto attempt = [&](Connection &connection) {
 		has_begun = true;
-		run_in_transaction(connection, work, token);
+		const auto noted_work = [&](Connection &) {
+			is_in_doubt = false;
+			work(connection);
+			is_in_doubt = true;
+		};
+		run_in_transaction(connection, noted_work, token, is_in_doubt ? kNoDeadline : deadline);
 	};
 	try {
-		pool.run(kNoDeadline, attempt);
+		return pool.run(deadline, attempt);
 	} catch (const ConnectionLost &) {
 		if (!has_begun)
 			throw;
-		pool.run(kNoDeadline, attempt); /* with new patience: the first may have been over before the loss */
+	} catch (const model::Error &error) {
+		if (!is_in_doubt || error.kind() != model::ErrorKind::kTimeout)
+			throw;
 	}
+	/* With new patience: the first may have been over before the loss. */
+	pool.run(is_in_doubt ? kNoDeadline : deadline, attempt);
 }
 
 } /* namespace vecext::postgres */

@@ -23,7 +23,8 @@ inline constexpr char kLiftTimeLimits[] =
 /* Calls `work` within a transaction, and commits. What it throws rolls back, but for a
  * ConnectionLost: then the transaction has been committed, or `work` is called again. When
  * the server stays away for too long, ConnectionLost is thrown and nothing is known.
- * The transaction has no time limit. */
-void run_once(Pool &pool, const std::function<void(Connection &)> &work);
+ * The deadline ends the waits before `work`, but not the commit or the search for its outcome. So kTimeout means that
+ * nothing was committed. The time limits of the role and the database do not apply. */
+void run_once(Pool &pool, const std::function<void(Connection &)> &work, Deadline deadline = kNoDeadline);
 
 } /* namespace vecext::postgres */

@@ -72,7 +72,7 @@ public:
 	std::map<std::string, std::string> take_partial_indexes();
 
 	/* Runs DDL while no update goes on. */
-	void change_table(const std::string &sql);
+	void change_table(const std::string &sql, model::Deadline deadline);
 
 	/* On a single node: takes the catalog's counters if they are ahead, as after a recovery. */
 	void catch_up(const ShardState &stored);

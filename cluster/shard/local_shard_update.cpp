@@ -115,10 +115,13 @@ void LocalShard::record(std::span<postgres::Statement> changes)
 	}
 }
 
-void LocalShard::change_table(const std::string &sql)
+void LocalShard::change_table(const std::string &sql, model::Deadline deadline)
 {
-	const std::lock_guard lock(writing_);
-	postgres::run_once(*pool_, [&](postgres::Connection &connection) { connection.command(sql); });
+	const std::unique_lock lock(writing_, deadline.time);
+	if (!lock)
+		throw model::Error(model::ErrorKind::kTimeout, "the change timed out, waiting for an update");
+	postgres::run_once(
+		*pool_, [&](postgres::Connection &connection) { connection.command(sql, deadline); }, deadline);
 }
 
 void LocalShard::catch_up(const ShardState &stored)

@@ -12,6 +12,7 @@
 #include "collection/table_of_content.h"
 #include "model/random_uuid.h"
 #include "postgres/own_names.h"
+#include "postgres/retry_on_lock.h"
 #include "postgres/sql_text.h"
 #include "snapshot/compatibility.h"
 #include "snapshot/entry_queue.h"
@@ -255,7 +256,8 @@ private:
 		return {id, name, std::stoull(row.text(0, 0)), std::stoull(row.text(0, 1)), std::stoull(row.text(0, 2))};
 	}
 
-	/* A reader that waited behind another's lock, which waits for ours, would never go on. */
+	/* A reader that waited behind another's lock, which waits for ours, would never go on. Null then, and the
+	 * first reader does the work. */
 	std::shared_ptr<Connection> join_snapshot(const std::string &snapshot) const
 	{
 		std::shared_ptr<Connection> connection = connect();
@@ -263,8 +265,9 @@ private:
 			fmt::format("{}; SET TRANSACTION SNAPSHOT {}", kBeginSnapshot, postgres::quote_literal(snapshot));
 		for (const ShardTable &table : tables_)
 			sql += "; LOCK TABLE " + table.name + " IN ACCESS SHARE MODE NOWAIT";
-		connection->command(sql);
-		return connection;
+		const bool has_joined =
+			postgres::retry_on_lock(model::kNoDeadline, [&] { connection->command(sql); }, {.most = 0});
+		return has_joined ? connection : nullptr;
 	}
 
 	void write_segments(Connection &first, const std::string &snapshot, TarWriter *archive)
@@ -280,8 +283,9 @@ private:
 			if (thread == readers)
 				return queue.write_all(archive);
 			const std::shared_ptr<Connection> own = thread == 0 ? nullptr : join_snapshot(snapshot);
-			for (size_t i = next++; i < ranges.size(); i = next++)
-				read_range(own ? *own : first, ranges[i], &queue);
+			if (thread == 0 || own)
+				for (size_t i = next++; i < ranges.size(); i = next++)
+					read_range(own ? *own : first, ranges[i], &queue);
 			queue.end_producer();
 		});
 	}

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "collection/table_of_content.h"
-#include "postgres/sql_error.h"
+#include "postgres/retry_on_lock.h"
 #include "shard/sql/vector_sql.h"
 #include "snapshot/replay.h"
 #include "snapshot/rows.h"
@@ -208,15 +208,18 @@ std::unique_ptr<StagedShards> load_shards(const Context &context, const ShardsCo
 
 void retry_while_locked(const Task &task, const std::function<void()> &exchange)
 {
-	for (;; task.pause(kPauseBetweenExchanges)) {
+	const auto attempt = [&] {
 		try {
-			return exchange();
+			exchange();
 		} catch (const postgres::SqlError &error) {
-			if (error.sqlstate() != postgres::kLockNotAvailable && error.sqlstate() != postgres::kDeadlockDetected)
-				throw;
+			if (postgres::is_lock_failure(error))
+				spdlog::warn("{}: waiting for a transaction that has the collection's tables locked", task.subject());
+			throw;
 		}
-		spdlog::warn("{}: waiting for a transaction that has the collection's tables locked", task.subject());
-	}
+	};
+	const model::Deadline until_stop(model::Deadline::Time::max(), task.stop().get());
+	if (!postgres::retry_on_lock(until_stop, attempt, scheduling::every(kPauseBetweenExchanges)))
+		task.require_wanted();
 }
 
 } /* namespace vecext::snapshot */

@@ -216,7 +216,7 @@ std::optional<Description> Snapshots::submit_creation(const Scope &scope, Wait w
 Description Snapshots::create_stored(const Scope &scope, Task &task, const NameOf &name_of, const Write &write)
 {
 	std::string stamp, name;
-	for (;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
+	for (;; task.pause(std::chrono::milliseconds(200))) {
 		task.require_wanted();
 		stamp = stamp_of(std::time(nullptr));
 		name = name_of(stamp);

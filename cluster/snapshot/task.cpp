@@ -5,8 +5,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include <thread>
-
+#include "base/scheduling/retries.h"
 #include "base/scheduling/thread_pool.h"
 #include "model/error.h"
 
@@ -38,8 +37,8 @@ void Task::require_wanted() const
 
 void Task::pause(Clock::duration length) const
 {
-	for (const Clock::time_point until = Clock::now() + length; Clock::now() < until && !*stop_;)
-		std::this_thread::sleep_for(std::chrono::milliseconds(50));
+	scheduling::pause_for(std::chrono::ceil<std::chrono::milliseconds>(length),
+						  {Clock::time_point::max(), stop_.get()});
 	require_wanted();
 }
 

@@ -20,7 +20,7 @@ class Fetcher {
 public:
 	Fetcher(const Fetch &wanted, files::File *into)
 		: wanted_(wanted), origin_(parse_url(wanted.url).value_or(Url{}).origin), client_(wanted.certificates),
-		  file_(into), retries_(wanted.stop)
+		  file_(into), retries_(model::kNoDeadline, pauses(), wanted.stop)
 	{
 	}
 
@@ -102,7 +102,7 @@ private:
 	const std::string origin_;
 	Client client_;
 	files::File *const file_;
-	Retries retries_;
+	scheduling::Retries retries_;
 	std::string validator_; /* names the version of which file_ is a part; "" if the server gave none */
 	uint64_t total_ = 0, furthest_ = 0;
 };

@@ -16,12 +16,19 @@ namespace vecext::scheduling {
 
 class ChangesFirstMutex {
 public:
-	void lock()
+	void lock() { try_lock_until(std::chrono::steady_clock::time_point::max()); }
+
+	bool try_lock_until(std::chrono::steady_clock::time_point until)
 	{
 		std::unique_lock lock(mutex_);
 		changes_++;
-		left_.wait(lock, [this] { return sharing_ == 0 && !is_alone_; });
-		is_alone_ = true;
+		if (left_.wait_until(lock, until, [this] { return sharing_ == 0 && !is_alone_; })) {
+			is_alone_ = true;
+			return true;
+		}
+		changes_--;
+		left_.notify_all();
+		return false;
 	}
 
 	void unlock()

@@ -1,5 +1,5 @@
 /*
- * table_turns.h: changes of a collection's tables, index builds and snapshots take turns.
+ * table_turns.h: a change of a collection's tables takes turns with index builds and with snapshots.
  *
  * CREATE INDEX CONCURRENTLY waits for transactions that are going on, while a
  * transaction that changes the table waits for its lock: PostgreSQL would end one of
@@ -7,7 +7,8 @@
  * process the worker stops its build: then changes get their turn, and fail for want of a
  * connection.
  *
- * Other builds and snapshots leave out the tables that transfers fill. So a build on those waits only for changes.
+ * Other builds leave out the tables that transfers fill. So a build on those waits only for changes.
+ * A build can wait for an application for hours. So a snapshot waits neither for it, nor for a change behind it.
  */
 #pragma once
 
@@ -15,7 +16,8 @@
 #include <chrono>
 #include <functional>
 #include <mutex>
-#include <thread>
+
+#include "base/scheduling/retries.h"
 
 namespace vecext::scheduling {
 
@@ -24,53 +26,69 @@ public:
 	using Lock = std::unique_lock<std::timed_mutex>;
 
 	struct Turn {
-		Lock indexed{}, bare{}; /* of the tables that have their indexes, and of the others */
-		explicit operator bool() const { return indexed || bare; }
+		Lock indexed{}, bare{}; /* for builds on the tables that have their indexes, and on the others */
+		Lock saved{};           /* for snapshots */
+		explicit operator bool() const { return indexed || bare || saved; }
 	};
 
-	/* Calls `impatient`, if given, now and then until the build before us ends. */
-	[[nodiscard]] Turn for_change(const std::function<void()> &impatient = {})
+	/* Calls `impatient` now and then while it waits. That may throw to give up. */
+	[[nodiscard]] Turn for_change(const std::function<void()> &impatient)
 	{
-		changes_waiting_++;
-		Turn turn{{indexed_, std::defer_lock}, {bare_, std::defer_lock}};
-		for (Lock *lock : {&turn.indexed, &turn.bare})
-			while (!lock->try_lock_for(kPause))
-				if (impatient)
-					impatient();
-		changes_waiting_--;
+		Turn turn{.indexed = indexed_.before_others(impatient)};
+		turn.bare = bare_.before_others(impatient);
+		turn.saved = saved_.before_others(impatient);
 		return turn;
 	}
 
-	/* A snapshot holds its tables as a build does. Not locked if `stop` is set first. */
+	/* Not locked if `stop` is set first. */
 	[[nodiscard]] Turn for_snapshot(const std::atomic<bool> &stop)
 	{
-		while (!stop) {
-			if (changes_waiting_ > 0)
-				std::this_thread::sleep_for(kPause);
-			else if (Turn turn{.indexed = {indexed_, kPause}}; turn)
-				return turn;
-		}
-		return {};
+		return {.saved = saved_.after_changes({model::Deadline::Time::max(), &stop})};
 	}
 
-	[[nodiscard]] Turn for_build() { return {.indexed = after_changes(indexed_)}; }
-	[[nodiscard]] Turn for_transfer() { return {.bare = after_changes(bare_)}; }
+	[[nodiscard]] Turn for_build() { return {.indexed = indexed_.after_changes(model::kNoDeadline)}; }
+	[[nodiscard]] Turn for_transfer() { return {.bare = bare_.after_changes(model::kNoDeadline)}; }
 
 	/* For a build that can be left for later. Not locked if others keep the tables for a second. */
-	[[nodiscard]] Turn for_optional_build() { return {.indexed = {indexed_, std::chrono::seconds(1)}}; }
+	[[nodiscard]] Turn for_optional_build()
+	{
+		return {.indexed = indexed_.after_changes(std::chrono::steady_clock::now() + std::chrono::seconds(1))};
+	}
 
 private:
 	static constexpr auto kPause = std::chrono::milliseconds(20);
 
-	Lock after_changes(std::timed_mutex &mutex) const
-	{
-		for (;; std::this_thread::sleep_for(kPause))
-			if (Lock lock(mutex); changes_waiting_ == 0)
-				return lock;
-	}
+	class Line {
+	public:
+		Lock before_others(const std::function<void()> &impatient)
+		{
+			Lock lock(mutex_, std::defer_lock);
+			changes_++;
+			try {
+				while (!lock.try_lock_for(kPause))
+					impatient();
+			} catch (...) {
+				changes_--;
+				throw;
+			}
+			changes_--;
+			return lock;
+		}
 
-	std::timed_mutex indexed_, bare_;
-	std::atomic<int> changes_waiting_ = 0;
+		Lock after_changes(model::Deadline deadline)
+		{
+			Lock lock(mutex_, std::defer_lock);
+			const auto takes_turn = [&] { return changes_ == 0 && lock.try_lock(); };
+			wait_until(deadline, takes_turn, every(kPause));
+			return lock;
+		}
+
+	private:
+		std::timed_mutex mutex_;
+		std::atomic<int> changes_ = 0; /* that wait */
+	};
+
+	Line indexed_, bare_, saved_;
 };
 
 } /* namespace vecext::scheduling */

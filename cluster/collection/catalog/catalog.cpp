@@ -6,19 +6,21 @@
 #include <spdlog/spdlog.h>
 
 #include <chrono>
-#include <thread>
+#include <tuple>
 
 #include "collection/attached/schema.h"
 #include "collection/catalog/catalog_presence.h"
 #include "collection/catalog/catalog_script.h"
 #include "collection/catalog/publications.h"
 #include "collection/catalog/storage_upgrade.h"
+#include "collection/catalog/timed_change.h"
 #include "model/error.h"
 #include "model/stored_json.h"
 #include "model/stored_sharding.h"
 #include "postgres/lock_holders.h"
 #include "postgres/nul_escape.h"
 #include "postgres/own_names.h"
+#include "postgres/retry_on_lock.h"
 #include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 #include "postgres/transaction.h"
@@ -133,9 +135,6 @@ EXCEPTION WHEN lock_not_available THEN
 END $$;
 )";
 
-/* While this thread is in change_beside_readers(). */
-thread_local std::string limit_of_attempt;
-
 /* ---- who uses the database ---- */
 
 /* What shows that there is one, or "". Poolers may append to a name what differs from session to session. */
@@ -194,31 +193,27 @@ Catalog::Catalog(std::shared_ptr<postgres::Pool> pool, std::string node_id)
 
 Result Catalog::read(const std::string &sql)
 {
-	return pool_->run(kNoDeadline, [&](Connection &connection) { return connection.command(sql); });
-}
-
-void Catalog::change(const Work &work)
-{
-	postgres::run_once(*pool_, [&](Connection &connection) {
-		require_ownership(connection, node_id_);
-		work(connection);
-	});
+	const model::Deadline deadline = TimedChange::deadline();
+	return pool_->run(deadline, [&](Connection &connection) { return connection.command(sql, deadline); });
 }
 
 void Catalog::run(const std::string &script)
 {
-	change([&](Connection &connection) { connection.command(lock_limit_ + limit_of_attempt + script); });
+	const model::Deadline deadline = TimedChange::deadline();
+	const auto work = [&](Connection &connection) {
+		require_ownership(connection, node_id_, deadline);
+		connection.command(lock_limit_ + TimedChange::lock_limit() + script, deadline);
+	};
+	postgres::run_once(*pool_, work, deadline);
+	TimedChange::note_commit();
 }
 
 void Catalog::refuse_other_sidecars()
 {
 	constexpr auto kPatience = std::chrono::seconds(10);
-	const auto give_up = std::chrono::steady_clock::now() + kPatience;
-	while (!pool_->run(kNoDeadline, other_sidecar).empty()) {
-		if (std::chrono::steady_clock::now() > give_up)
-			return pool_->run(kNoDeadline, require_no_other_sidecar);
-		std::this_thread::sleep_for(std::chrono::milliseconds(200));
-	}
+	const auto is_alone = [this] { return pool_->run(kNoDeadline, other_sidecar).empty(); };
+	if (!scheduling::wait_until(std::chrono::steady_clock::now() + kPatience, is_alone))
+		pool_->run(kNoDeadline, require_no_other_sidecar);
 }
 
 void require_ownership(Connection &connection, const std::string &node_id, model::Deadline deadline)
@@ -231,27 +226,32 @@ void require_ownership(Connection &connection, const std::string &node_id, model
 }
 
 /* A session of another that comes while the table is locked is seen here, one that comes
- * later sees the new owner. Beside a dump, the lock must admit readers. So there we look again after the commit. */
+ * later sees the new owner. Beside a dump or any other reader, the lock must admit readers. So there we look again
+ * after the commit. */
 void Catalog::take_ownership()
 {
-	const std::string table = "qdrant_storage.owner";
-	const bool is_dumped = postgres::is_locked_by(*pool_, {table}, "pg_dump");
-	if (!is_dumped) /* it logs a long wait */
-		postgres::await_lock_holders(*pool_, {table}, "vecextd%");
-	bool is_pooled = false;
-	postgres::run_once(*pool_, [&](Connection &connection) {
-		connection.command(fmt::format("LOCK TABLE {} IN {} EXCLUSIVE MODE", table, is_dumped ? "" : "ACCESS"));
+	const postgres::WantedLocks owner{{"qdrant_storage.owner"}};
+	bool is_read = false, is_pooled = false;
+	const auto take = [&](Connection &connection) {
+		connection.command(fmt::format("{}LOCK TABLE qdrant_storage.owner IN {} EXCLUSIVE MODE", kPeerLockLimit,
+									   is_read ? "" : "ACCESS"));
 		require_no_other_sidecar(connection);
 		connection.command("DELETE FROM qdrant_storage.owner; INSERT INTO qdrant_storage.owner VALUES (" +
 						   quote_literal(node_id_) + ")");
 		is_pooled = connection.is_pooled();
 		if (is_pooled)
 			Presence::note(connection);
+	};
+	std::ignore = postgres::retry_on_lock(kNoDeadline, [&] {
+		is_read = !postgres::LockHolders(*pool_, owner).empty();
+		postgres::run_once(*pool_, take);
 	});
-	if (is_dumped && is_pooled)
-		postgres::await_lock_holders(*pool_, {table}, "pg_dump");
-	else if (is_dumped)
+	if (is_read && is_pooled) {
+		postgres::LockHolders former(*pool_, owner, postgres::LockHolders::Of::kSidecars);
+		scheduling::wait_until(kNoDeadline, [&] { return former.have_ended(); });
+	} else if (is_read) {
 		pool_->run(kNoDeadline, require_no_other_sidecar);
+	}
 	pool_->check_sessions([id = node_id_](Connection &connection) { require_ownership(connection, id); });
 	if (!is_pooled)
 		return;
@@ -274,8 +274,8 @@ void Catalog::install()
 /* All of one moment: a collection may be created or dropped meanwhile. */
 Catalog::Tables Catalog::read_tables()
 {
-	return pool_->run(kNoDeadline, [](Connection &connection) {
-		connection.command("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+	return pool_->run(TimedChange::deadline(), [](Connection &connection) {
+		connection.command("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", TimedChange::deadline());
 		Tables tables{
 			connection.command("SELECT number, name, config, ring, last_column, last_index, revision, sharding "
 							   "FROM qdrant_storage.collections"),
@@ -343,28 +343,6 @@ uint64_t Catalog::next_number()
 		read("SELECT greatest(last_value + is_called::int, (SELECT max(number) + 1 FROM qdrant_storage.collections))"
 			 " FROM qdrant_storage.collection_numbers")
 			.text(0, 0));
-}
-
-/* The limit grows, so that overlapping readers cannot keep a change out for ever. */
-void Catalog::change_beside_readers(const StoredCollection &collection, const std::function<void()> &attempt)
-{
-	constexpr int kFirstMilliseconds = 1500, kMostMilliseconds = 3'600'000;
-	std::vector<std::string> tables;
-	tables.reserve(collection.shards.size());
-	for (const shard::ShardState &shard : collection.shards)
-		tables.push_back("qdrant_storage." + shard::shard_table(collection.number, shard.shard));
-	const auto clear = [](std::string *limit) { limit->clear(); };
-	const std::unique_ptr<std::string, decltype(clear)> limit(&limit_of_attempt, clear);
-	for (int milliseconds = kFirstMilliseconds;; milliseconds = std::min(2 * milliseconds, kMostMilliseconds)) {
-		postgres::await_lock_holders(*pool_, tables, "vecextd%");
-		*limit = fmt::format("SET LOCAL lock_timeout = {};\n", milliseconds);
-		try {
-			return attempt();
-		} catch (const postgres::SqlError &error) {
-			if (error.sqlstate() != postgres::kLockNotAvailable)
-				throw;
-		}
-	}
 }
 
 void Catalog::create(const StoredCollection &collection)

@@ -7,6 +7,8 @@
  * out once though its connection is lost (postgres/transaction.h), and only by the sidecar
  * that owns the database: the last that started. What has lost it, while PostgreSQL was
  * away perhaps, gets kStorageLocked from every session that it opens and every change.
+ *
+ * Statements obey the thread's TimedChange.
  */
 #pragma once
 
@@ -57,7 +59,7 @@ public:
 	void take_ownership();
 
 	/* After take_ownership(). Sets up or removes the wrapper. Replaces the views that were written with another
-	 * setting or by an older version, also after a downgrade. A peer does not wait for their readers. It returns the
+	 * setting or by an older version, also after a downgrade. It does not wait for their readers. It returns the
 	 * names of the collections that it has left out, with the shards of their retired tables. */
 	using DueViews = std::map<std::string, std::vector<model::ShardId>>;
 	DueViews set_up_sql(const SqlAccess &access, bool is_peer);
@@ -70,11 +72,6 @@ public:
 	std::map<std::string, uint64_t> load_aliases(); /* to numbers of collections */
 
 	uint64_t next_number(); /* no collection has had it yet */
-
-	/* For a change that locks a single node's tables of the collection. It waits for the transactions of other programs
-	 * on them, while requests go on. It then calls `attempt`, whose scripts wait only briefly for a lock. If that was not
-	 * enough, it begins again. */
-	void change_beside_readers(const StoredCollection &collection, const std::function<void()> &attempt);
 
 	/* Rows, tables, indexes and views, as catalog_script.h describes. */
 	void create(const StoredCollection &collection);
@@ -125,13 +122,10 @@ private:
 	Tables read_tables();
 
 	/* catalog_wrapper.cpp */
-	void set_up_view_writes(bool is_peer);
-	DueViews mend_views(bool is_peer);
+	void set_up_view_writes(bool is_peer, DueViews *due);
+	DueViews mend_views();
 	bool has(const char *kind, const char *name);                       /* by to_regclass() and its like */
 	bool try_to(const std::string &purpose, const std::string &script); /* logs a refusal, and returns false */
-
-	using Work = std::function<void(postgres::Connection &)>;
-	void change(const Work &work);
 
 	/* catalog_cluster.cpp: prepared statements for the changes that are frequent on a peer */
 	std::string is_owner_sql(postgres::Parameters *parameters) const;

@@ -412,6 +412,22 @@ bool alters_tables(const StoredCollection &before, const StoredCollection &after
 	return !alter_table_sql(before, after, "").empty() || drops_tables(before, after);
 }
 
+postgres::WantedLocks locks_for_change(const StoredCollection &before, const StoredCollection &after)
+{
+	const bool changes_views = before.number != after.number || !have_same_columns(before, after);
+	postgres::WantedLocks locks{{}, !changes_views && alter_table_sql(before, after, "").empty()};
+	/* A peer leaves a new index to the background if a writer is in its way. */
+	const bool builds_at_once = before.placement.empty() && after.last_index != before.last_index;
+	if (locks.admit_readers && !builds_at_once)
+		return {};
+	for (const shard::ShardState &shard : before.shards)
+		locks.relations.push_back("qdrant_storage." + shard::shard_table(before.number, shard.shard));
+	if (changes_views)
+		for (const char *schema : {"qdrant.", "qdrant_local.", "qdrant_remote."})
+			locks.relations.push_back(schema + postgres::quote_identifier(bounded_name(before.name)));
+	return locks;
+}
+
 std::string drop_script(const StoredCollection &collection, const std::string &successor_script)
 {
 	std::string tables;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "collection/catalog/stored_collection.h"
+#include "postgres/lock_holders.h"
 
 namespace vecext::collection {
 
@@ -34,6 +35,10 @@ bool alters_only_replicas(const StoredCollection &before, const StoredCollection
 
 /* Whether alter_script() locks the shards' tables. */
 bool alters_tables(const StoredCollection &before, const StoredCollection &after);
+
+/* What a change of vectors or payload indexes must lock, or a drop if `after` is another collection. Replicas that
+ * come or go do not count, since they need not wait for readers. */
+postgres::WantedLocks locks_for_change(const StoredCollection &before, const StoredCollection &after);
 
 /* A successor, of create_from_staged_script(), takes the name and the views over. */
 std::string drop_script(const StoredCollection &collection, const std::string &successor_script);

@@ -10,6 +10,9 @@
 
 namespace vecext::collection {
 
+/* For a renewal that can be tried again later. New readers queue behind an attempt, so it is short. */
+inline constexpr char kViewLockLimit[] = "SET LOCAL lock_timeout = '100ms';";
+
 /* Interim views are replaced again in the same transaction. */
 enum class Views : uint8_t { kInterim, kFinal };
 

@@ -91,7 +91,7 @@ void warn_unless_preloaded(const std::string &conninfo)
 bool Catalog::try_to(const std::string &purpose, const std::string &script)
 {
 	try {
-		run(script);
+		run(kPeerLockLimit + script);
 		return true;
 	} catch (const postgres::SqlError &error) {
 		spdlog::warn("cannot {}: {}", purpose, model::bare_text(error));
@@ -124,8 +124,8 @@ Catalog::DueViews Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 	if (is_peer && is_on != has("namespace", "qdrant_remote"))
 		try_to("switch the SQL views",
 			   is_on ? "CREATE SCHEMA qdrant_remote" : "ALTER SCHEMA qdrant_remote RENAME TO qdrant_remote_former");
-	DueViews due = mend_views(is_peer);
-	set_up_view_writes(is_peer);
+	DueViews due = mend_views();
+	set_up_view_writes(is_peer, &due);
 	if (is_on && is_peer && access.socket.empty())
 		warn_unless_preloaded(pool_->conninfo());
 
@@ -143,7 +143,7 @@ Catalog::DueViews Catalog::set_up_sql(const SqlAccess &access, bool is_peer)
 }
 
 /* On a peer, a write that bypasses the leader would reach one replica only. So a failure here ends the start. */
-void Catalog::set_up_view_writes(bool is_peer)
+void Catalog::set_up_view_writes(bool is_peer, DueViews *due)
 {
 	const postgres::Result rows = read(is_peer ? writable_views_query() : unwritable_views_query());
 	std::set<uint64_t> numbers;
@@ -154,13 +154,14 @@ void Catalog::set_up_view_writes(bool is_peer)
 			run(end_view_writes_script(number));
 	else if (!numbers.empty())
 		for (const StoredCollection &collection : load())
-			if (numbers.contains(collection.number))
-				try_to("let SQL write collection " + collection.name, view_writes_script(collection));
+			if (numbers.contains(collection.number) &&
+				!try_to("let SQL write collection " + collection.name, kViewLockLimit + view_writes_script(collection)))
+				due->try_emplace(collection.name);
 	read(fold_view_writes_script());
 }
 
 /* A transaction for each collection, since the locks of all may not fit the lock table. */
-Catalog::DueViews Catalog::mend_views(bool is_peer)
+Catalog::DueViews Catalog::mend_views()
 {
 	if (load_identity())
 		run(view_check_script());
@@ -171,13 +172,10 @@ Catalog::DueViews Catalog::mend_views(bool is_peer)
 	DueViews due;
 	if (outdated.empty())
 		return due;
-	spdlog::info("replacing the SQL views of {} collections{}", outdated.size(),
-				 is_peer ? "" : "; this waits for their readers");
+	spdlog::info("replacing the SQL views of {} collections", outdated.size());
 	for (const StoredCollection &collection : load()) {
-		if (!outdated.contains(collection.number) ||
-			try_to("replace the SQL views of collection " + collection.name,
-				   (is_peer ? "SET LOCAL lock_timeout = '100ms';" : "") + renew_views_script(collection)) ||
-			!is_peer)
+		if (!outdated.contains(collection.number) || try_to("replace the SQL views of collection " + collection.name,
+															kViewLockLimit + renew_views_script(collection)))
 			continue;
 		std::vector<model::ShardId> &shards = due[collection.name];
 		const postgres::Result retired = read(retired_shards_query(collection.number));

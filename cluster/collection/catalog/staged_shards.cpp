@@ -8,6 +8,7 @@
 #include <random>
 #include <utility>
 
+#include "postgres/lock_holders.h"
 #include "postgres/sql_error.h"
 #include "postgres/transaction.h"
 
@@ -134,6 +135,8 @@ void drop_abandoned_tables(postgres::Pool &pool)
 	});
 	for (int row = 0; row < names.rows(); row++) {
 		try {
+			if (const postgres::LockHolders holders(pool, {{"qdrant_storage." + names.text(row, 0)}}); !holders.empty())
+				throw postgres::SqlError(postgres::kLockNotAvailable, "the start does not wait for " + holders.first());
 			drop_staged_table(pool, names.text(row, 0));
 			spdlog::info("dropped the table {} of an interrupted recovery", names.text(row, 0));
 		} catch (const postgres::SqlError &error) {

@@ -220,6 +220,7 @@ void mark_changed_text_indexes(Connection &connection)
 	if (!postgres::has_own("text_index_versions()"))
 		return;
 	const postgres::Result fields = connection.command(fmt::format(R"(
+SET LOCAL lock_timeout = '1500ms';
 UPDATE qdrant_storage.payload_indexes p SET key_version = least(key_version, 1)
 FROM {} v, pg_class i, regexp_match(i.relname, '^c([0-9]+)_s[0-9]+_([^_]+)') part, qdrant_storage.collections c
 WHERE v.built_with <> v.installed AND i.oid = v.index AND i.relnamespace = 'qdrant_storage'::regnamespace
@@ -254,8 +255,9 @@ void upgrade_storage(postgres::Pool &pool)
 	try {
 		pool.run(model::kNoDeadline, mark_changed_text_indexes);
 	} catch (const postgres::SqlError &error) {
-		/* Another role's overload with a default must not stop the start. Nobody could drop it from an embedded server. */
-		if (error.sqlstate() != "42725")
+		/* Another role's overload with a default must not stop the start. Nobody could drop it from an embedded server.
+		 * Nor must an index that an application has locked. The next start checks again. */
+		if (error.sqlstate() != "42725" && error.sqlstate() != postgres::kLockNotAvailable)
 			throw;
 		spdlog::warn("cannot check the versions of the text indexes: {}", model::bare_text(error));
 	}

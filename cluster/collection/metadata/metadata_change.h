@@ -107,6 +107,7 @@ struct ChangeOutcome {
 	std::string collection{};                        /* the one that it concerns; "" for none */
 	std::optional<model::Error> error{};             /* to be thrown after the new state is stored */
 	bool is_late = false;                            /* a running peer has not applied it in time */
+	bool is_late_here = false;                       /* this peer is one of them */
 	std::optional<model::WriteLock> previous_lock{}; /* of a SetWriteLock */
 };
 

@@ -11,10 +11,10 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <thread>
 
 #include "base/files/descriptor.h"
 #include "base/files/small_file.h"
+#include "base/scheduling/retries.h"
 
 namespace vecext::postgres {
 
@@ -90,7 +90,7 @@ void UpgradeWorkspace::end_marked_processes() const
 {
 	const auto give_up = std::chrono::steady_clock::now() + kMarkedProcessTime;
 	/* One look can miss a process that is just starting a program. */
-	for (int quiet_looks = 0; quiet_looks < 2; std::this_thread::sleep_for(std::chrono::milliseconds(50))) {
+	for (int quiet_looks = 0; quiet_looks < 2; scheduling::pause_for(std::chrono::milliseconds(50))) {
 		const pid_t left = signal_marked(kMarkVariable + ("=" + mark_of(base_)));
 		quiet_looks = left == 0 ? quiet_looks + 1 : 0;
 		if (left != 0 && std::chrono::steady_clock::now() > give_up)

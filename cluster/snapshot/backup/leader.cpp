@@ -4,6 +4,7 @@
 #include "snapshot/backup/leader.h"
 
 #include "base/scheduling/parallel.h"
+#include "base/scheduling/retries.h"
 #include "collection/fixed_tables.h"
 #include "collection/table_of_content.h"
 #include "snapshot/creation.h"
@@ -18,15 +19,40 @@ using Collections = std::vector<std::shared_ptr<collection::Collection>>;
 constexpr std::chrono::seconds kWaitForTables{10}, kWaitForConfirmation{30};
 constexpr size_t kConfirmationsAtOnce = 8;
 
-std::shared_ptr<collection::Collection> adopted(const Context &context, const pb::Collection &wanted, const Task &task)
+enum class Tables : uint8_t { kCurrent, kMayBeHeldBack };
+
+std::shared_ptr<collection::Collection> adopted(const Context &context, const pb::Collection &wanted, Tables tables,
+												const Task &task)
 {
-	for (const auto until = Task::Clock::now() + kWaitForTables;; task.pause(std::chrono::milliseconds(50))) {
-		auto found = context.toc->find(wanted.name());
-		if (found && found->number() == wanted.number() && found->metadata()->revision >= wanted.revision())
-			return found;
-		if (Task::Clock::now() >= until)
-			throw model::internal("its tables of collection `" + wanted.name() + "` differ from the metadata");
-	}
+	std::shared_ptr<collection::Collection> found;
+	const auto is_adopted = [&] {
+		task.require_wanted();
+		found = context.toc->find(wanted.name());
+		if (!found || found->number() != wanted.number())
+			return false;
+		return found->metadata()->revision >= wanted.revision() ||
+			   (tables == Tables::kMayBeHeldBack && found->is_held_back() &&
+				context.cluster->state()->revision >= wanted.revision());
+	};
+	if (!scheduling::wait_until(Task::Clock::now() + kWaitForTables, is_adopted))
+		throw model::internal("its tables of collection `" + wanted.name() + "` differ from the metadata");
+	return found;
+}
+
+/* Tables that are held back are read as if they had followed. No point has a vector whose column its leader lacks.
+ * The coordinator starts again if the vectors change before the cut, so they are those of its plan. */
+collection::StoredCollection as_planned(const Context &context, const collection::StoredCollection &stored,
+										const pb::Collection &wanted)
+{
+	if (stored.revision >= wanted.revision())
+		return stored;
+	const auto newest = collection::collection_named(*context.cluster->state(), wanted.name());
+	collection::StoredCollection planned = stored;
+	planned.config = newest->config;
+	planned.vectors.clear();
+	for (const model::VectorMetadata &vector : newest->vectors)
+		planned.vectors.push_back({vector.name, find_column(stored, vector.column) ? vector.column : "NULL", ""});
+	return planned;
 }
 
 /* Throws unless this peer still leads the planned epochs. The followers then have all that it has committed. */
@@ -68,17 +94,20 @@ pb::Reply summary_of(const WrittenSegments &written)
 void save_shards(const Context &context, const pb::Request &request, Part &part)
 {
 	Task &task = *part.task();
-	task.begin_step("waiting for index builds and the other peers");
+	task.begin_step("waiting for other snapshots and the other peers");
 	Collections collections;
 	for (const pb::Collection &wanted : request.collections()) {
-		collections.push_back(adopted(context, wanted, task));
-		/* Waits for a long build without keeping the other collections waiting. */
-		const collection::FixedTables built(*collections.back(), *task.stop());
+		collections.push_back(adopted(context, wanted, Tables::kMayBeHeldBack, task));
+		/* Waits for a long snapshot without keeping the other collections waiting. */
+		const collection::FixedTables awaited(*collections.back(), *task.stop());
 	}
 	std::deque<collection::FixedTables> unsent;
 	try {
-		for (const auto &collection : collections)
-			unsent.emplace_back(*collection, *task.stop());
+		std::map<std::string, collection::StoredCollection> planned;
+		for (const pb::Collection &wanted : request.collections()) {
+			const collection::FixedTables &tables = unsent.emplace_back(*collections[unsent.size()], *task.stop());
+			planned[wanted.name()] = as_planned(context, tables.stored(), wanted);
+		}
 		MvccSnapshot mvcc(context, task);
 		confirm_leadership(collections, request, task);
 		part.reach(pb::READY);
@@ -88,7 +117,7 @@ void save_shards(const Context &context, const pb::Request &request, Part &part)
 		for (const pb::Collection &wanted : request.collections()) {
 			task.set_collection(wanted.name());
 			const WrittenSegments written =
-				write_segments(context, unsent.front().stored(), ids_of(wanted), mvcc, task, &part);
+				write_segments(context, planned.at(wanted.name()), ids_of(wanted), mvcc, task, &part);
 			unsent.pop_front();
 			part.end_collection(summary_of(written));
 		}
@@ -102,7 +131,7 @@ void save_shards(const Context &context, const pb::Request &request, Part &part)
 void restore_shards(const Context &context, const pb::Collection &wanted, const files::BytesPtr &archive, Task &task)
 {
 	task.set_collection(wanted.name());
-	adopted(context, wanted, task);
+	adopted(context, wanted, Tables::kCurrent, task);
 	replace_on_peer(context, {"", archive}, wanted.name(), ids_of(wanted), task);
 }
 

@@ -109,7 +109,9 @@ S3Bucket::Answer S3Bucket::attempt(http_client::Request request)
 S3Bucket::Answer S3Bucket::call(const http_client::Request &request, std::string_view tolerated)
 {
 	/* An address that has never answered is probably wrong, which should be reported soon. */
-	http_client::Retries brief(stop_), patient(stop_, kS3Retries, std::chrono::steady_clock::now() + kS3RetryTime);
+	scheduling::Retries brief(model::kNoDeadline, http_client::pauses(), stop_);
+	scheduling::Retries patient(std::chrono::steady_clock::now() + kS3RetryTime, http_client::pauses(kS3Retries),
+								stop_);
 	const auto may_repeat = [&] { return request.timeout.count() == 0 && (has_answered_ ? patient : brief).pause(); };
 	bool has_renewed = false;
 	for (;;) {

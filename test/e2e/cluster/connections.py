@@ -118,12 +118,13 @@ def test_index_builds_outlast_statement_timeout(node, database):
         wait_until(lambda: node.psql(f"{WAITING} AND query_start < now() - interval '1.2 s'"), "the build")
 
     node.start()
+    slow = """CREATE FUNCTION slow() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1.2); END';
+        CREATE EVENT TRIGGER slow ON ddl_command_start WHEN TAG IN ('CREATE INDEX') EXECUTE FUNCTION slow()"""
+    database.primary.sql(slow, "vectors")
     database.primary.set("statement_timeout", "1s")
     try:
-        with ThreadPoolExecutor() as pool, open_transaction(node, f"SET statement_timeout = 0; {LOCK}"):
-            index = pool.submit(node.put, f"{C}/index?wait=true", {"field_name": "k", "field_schema": "keyword"})
-            wait_beyond_timeout()
-        same(index.result()["status"], "completed")
+        same(node.put(f"{C}/index?wait=true", {"field_name": "k", "field_schema": "keyword"})["status"], "completed")
+        database.primary.sql("SET statement_timeout = 0; DROP FUNCTION slow CASCADE", "vectors")
         with open_transaction(node, "SET statement_timeout = 0"):
             node.patch(C, {"hnsw_config": {"m": 7}})
             wait_beyond_timeout()
