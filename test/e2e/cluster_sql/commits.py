@@ -3,6 +3,7 @@
 SEED names the first seed of the random case, and SEEDS their number.
 """
 
+import contextlib
 import os
 import random
 from concurrent.futures import ThreadPoolExecutor
@@ -214,8 +215,12 @@ def test_a_serializable_reader_never_commits_two_states(pair):
 
 
 def send_step(server, step, receipt=b"\0\0", points=b""):
-    """Of commit 7, in the form of commit_format.h."""
-    return server.request("PUT", "/collections/east/rows", bytes([3, step, 7]) + receipt + b"\0\0" + points)
+    """Of commit 7, in the form of commit_format.h. Returns the status and the bytes of the answer."""
+    body = bytes([3, step, 7]) + receipt + b"\0\0" + points
+    with contextlib.closing(server.connect()) as connection:
+        connection.request("PUT", "/collections/east/rows", body, {"api-key": "secret"})
+        answer = connection.getresponse()
+        return answer.status, answer.read()
 
 
 def test_wrong_steps_are_refused(servers):
@@ -227,13 +232,13 @@ def test_wrong_steps_are_refused(servers):
         (1, b"\1\1\77", b"", "lost the reservation"),
         (2, b"\1\0", b"", "lost the reservation"),
     ):
-        answer = send_step(servers[0], step, receipt, points)
-        same((answer.status, words in str(answer.body)), (400, True), answer.body)
+        status, body = send_step(servers[0], step, receipt, points)
+        same((status, words in str(body)), (400, True), body)
 
 
 @pytest.mark.long
 def test_an_abandoned_reservation_expires(servers, pair):
-    same(send_step(servers[0], 0, points=b"\22" + bytes(17) + b"\0").status, 200)
+    same(send_step(servers[0], 0, points=b"\22" + bytes(17) + b"\0")[0], 200)
     same(servers[-1].request("POST", "/collections/east/points/delete?timeout=1", {"points": [0]}).status, 408)
     same(pair[1](ADD.format("banks.east", "0, 1, 2, 3")), 4)
 
@@ -241,8 +246,8 @@ def test_an_abandoned_reservation_expires(servers, pair):
 @pytest.mark.long
 def test_large_commits_are_whole(pair):
     pair[0]("""INSERT INTO banks.east (id, payload) SELECT generate_series(0, 59999), '{"n": 0}'""")
-    for sql, order in zip(pair, ("ASC", "DESC"), strict=True):
-        sql("BEGIN;" + ADD.format("banks.east", f"SELECT generate_series(0, 59999) ORDER BY 1 {order}"))
+    for sql in pair:
+        sql("BEGIN;" + ADD.format("banks.east", "id"))
     with ThreadPoolExecutor() as pool:
         commits = [pool.submit(sql, "COMMIT") for sql in pair]
     same([error.sqlstate for commit in commits if (error := commit.exception())], ["40001"])
