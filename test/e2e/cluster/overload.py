@@ -91,7 +91,8 @@ def a_locked_table_leaves_memory_for_others():
     waiting = "SELECT count(*) >= 2 FROM pg_stat_activity WHERE wait_event_type = 'Lock'"
     with ThreadPoolExecutor(40) as pool, open_channel(node.host, node.grpc_port) as channel:
         with open_transaction(node, "LOCK locked IN EXCLUSIVE MODE"):
-            writes = [pool.submit(put, "locked", body) for _ in range(40)]
+            # Updates of one point would wait for each other, and not for the lock.
+            writes = [pool.submit(put, "locked", body.replace("1", str(i), 1)) for i in range(40)]
             wait_until(lambda: node.psql(waiting) == "t", "the upserts")
             for _ in range(3):
                 same((put("plain", body), upsert_over_grpc(channel, wide_message("wide", 350))), (200, 200))
