@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <cmath>
 #include <functional>
+#include <span>
 
 #include "core/filter/element_keys.h"
 
@@ -555,6 +556,7 @@ struct TokenKeys {
 	const TextOptions &options;
 	Arena arena;
 	ArenaVector<IndexKey> *keys;
+	std::span<std::string_view> seen; /* some earlier tokens, by their hashes; may be empty */
 };
 
 /* Stops with the first that shares its key with longer ones. */
@@ -570,9 +572,15 @@ bool add_token_key(void *context, std::string_view token)
 bool add_token(void *context, std::string_view token)
 {
 	auto *into = static_cast<TokenKeys *>(context);
+	std::string_view unused;
+	std::string_view &seen =
+		into->seen.empty() ? unused : into->seen[std::hash<std::string_view>()(token) % into->seen.size()];
+	if (!token.empty() && seen == token)
+		return false;
 	char *copy = into->arena.allocate<char>(token.size());
 	memcpy(copy, token.data(), token.size());
 	const std::string_view kept(copy, token.size());
+	seen = kept;
 	if (into->options.tokenizer == Tokenizer::kPrefix)
 		visit_prefixes(into->options, kept, {add_token_key, into});
 	else
@@ -705,7 +713,13 @@ int64_t geo_key(GeoPoint point) noexcept
 
 void add_tokens(const TextOptions &options, std::string_view text, Arena arena, ArenaVector<IndexKey> *keys)
 {
-	TokenKeys into = {options, arena, keys};
+	/* A key takes about 170 bytes on its way into GIN, so a long text leaves out most repetitions. */
+	constexpr size_t kLongText = 16 << 10, kBytesPerPlace = 32;
+	TokenKeys into = {options, arena, keys, {}};
+	if (text.size() > kLongText) {
+		into.seen = {arena.allocate<std::string_view>(text.size() / kBytesPerPlace), text.size() / kBytesPerPlace};
+		std::ranges::fill(into.seen, std::string_view());
+	}
 	visit_tokens(options, text, TextSide::kDocumentWords, {add_token, &into});
 }
 

@@ -210,6 +210,14 @@ def test_payloads_are_parsed_one_by_one(nodes):
     all_succeed(within_limit(nodes, "2,000 lists of tokens", [payloads("1234,12345", 11_000, 22_000_000)]))
 
 
+@pytest.mark.long
+def test_a_long_text_keeps_its_words(nodes):
+    text = "first " + "a b " * (2 * MB) + "last"
+    all_succeed(within_limit(nodes, "a long text", [upsert(f'"vector":{{}},"payload":{{"t":"{text}"}}', 1)]))
+    words = {"filter": {"must": {"key": "t", "match": {"text": "first a b last"}}}}
+    same(nodes[0].post("/collections/small/points/count", words)["count"], 1)
+
+
 def test_what_cannot_fit_is_refused(nodes):
     for shape in ("one list of digits", "gRPC one list", "searches with vectors"):
         (answer,) = within_limit(nodes, shape, [SHAPES[shape](8 * MB)])
