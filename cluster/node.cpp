@@ -31,6 +31,7 @@
 #include "base/files/headroom.h"
 #include "base/files/small_file.h"
 #include "base/scheduling/caller.h"
+#include "collection/catalog/cache_use.h"
 #include "collection/catalog/pending_points.h"
 #include "collection/inspection.h"
 #include "collection/metadata/optimizers.h"
@@ -258,6 +259,20 @@ auto database_figures(const std::shared_ptr<postgres::Pool> &pool,
 		}
 		return figures;
 	};
+}
+
+/* `embedded` is null for an external server, and outlives the routes. */
+auto cache_figures(const std::shared_ptr<postgres::Pool> &pool, const postgres::EmbeddedServer *embedded,
+				   const std::shared_ptr<dispatch::Dispatcher> &dispatcher)
+{
+	const auto cached =
+		std::make_shared<postgres::CachedFigure<model::CacheFigures>>([pool, embedded](model::Deadline deadline) {
+			model::CacheFigures figures = collection::read_cache_use(*pool, deadline);
+			if (const pid_t server = embedded ? embedded->process() : -1; server > 0)
+				figures.resident_bytes = telemetry::resident_bytes_of_family(server);
+			return figures;
+		});
+	return [cached, dispatcher] { return dispatcher->has_database() ? cached->read() : std::nullopt; };
 }
 
 files::TlsFiles tls_files(const Settings &settings)
@@ -610,10 +625,10 @@ void Node::start_http()
 {
 	const auto audit = std::make_shared<maintenance::ReplicaAudit>(
 		toc_, network_, settings_.storage.recovery_mode ? std::chrono::seconds(0) : settings_.cluster.compare_replicas);
-	const auto service = std::make_shared<const api::rest::Service>(
-		api::rest::Service{settings_, dispatcher_, requests_, model::random_uuid(), cores(settings_),
-						   pool_size(settings_), [snapshots = snapshots_] { return snapshots->activity(); },
-						   database_figures(pool_, toc_, dispatcher_), traces_.get(), audit});
+	const auto service = std::make_shared<const api::rest::Service>(api::rest::Service{
+		settings_, dispatcher_, requests_, model::random_uuid(), cores(settings_), pool_size(settings_),
+		[snapshots = snapshots_] { return snapshots->activity(); }, database_figures(pool_, toc_, dispatcher_),
+		traces_.get(), audit, cache_figures(pool_, postgres_.get(), dispatcher_)});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
 	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_),
 							 api::rest::row_routes(dispatcher_), api::rest::snapshot_routes(snapshots_),

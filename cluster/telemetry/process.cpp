@@ -116,10 +116,10 @@ std::optional<unsigned> processor_limit_of(const fs::path &group)
 
 } /* namespace */
 
-uint64_t resident_bytes_of_family()
+uint64_t resident_bytes_of_family(pid_t root)
 {
 	const std::multimap<uint64_t, std::string> children = children_by_parent();
-	std::vector<std::string> family{"/proc/" + std::to_string(getpid())};
+	std::vector<std::string> family{"/proc/" + std::to_string(root)};
 	uint64_t own = 0, shared = 0;
 	for (size_t i = 0; i < family.size(); i++) {
 		own += status_value("RssAnon", family[i]);

@@ -3,6 +3,8 @@
  */
 #pragma once
 
+#include <unistd.h>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -22,9 +24,9 @@ struct MemoryFigures {
 ProcessFigures process_figures();
 MemoryFigures memory_figures();
 
-/* Memory of this process and those it has started, in bytes: a server of our own
+/* Memory of a process and those it has started, in bytes: a server of our own
  * among them. What they share counts once. */
-uint64_t resident_bytes_of_family();
+uint64_t resident_bytes_of_family(pid_t root = getpid());
 
 /* Where the kernel tells of control groups, of either version. */
 struct ControlGroups {

@@ -52,6 +52,18 @@ telemetry::Families database_families(const model::DatabaseFigures &figures,
 		statement_family(figures.statements)};
 }
 
+telemetry::Families cache_families(const model::CacheFigures &figures)
+{
+	auto resident = telemetry::gauges("postgres_memory_resident_bytes", "memory of the embedded PostgreSQL in RAM");
+	if (figures.resident_bytes)
+		telemetry::add(resident, static_cast<double>(*figures.resident_bytes));
+	return {resident,
+			telemetry::gauge("postgres_packed_copy_bytes", "memory of the graphs' packed copies",
+							 figures.packed_copy_bytes),
+			telemetry::counter("postgres_block_hits_total", "pages found in the shared buffers", figures.block_hits),
+			telemetry::counter("postgres_block_reads_total", "pages read from files", figures.block_reads)};
+}
+
 telemetry::Families tracing_families(const telemetry::ExportFigures &figures)
 {
 	return {

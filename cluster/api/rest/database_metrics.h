@@ -3,6 +3,7 @@
  */
 #pragma once
 
+#include "model/cache_figures.h"
 #include "model/database_figures.h"
 #include "telemetry/otlp_exporter.h"
 #include "telemetry/prometheus.h"
@@ -11,6 +12,7 @@ namespace vecext::api::rest {
 
 telemetry::Families database_families(const model::DatabaseFigures &figures,
 									  const std::vector<std::string> &collections);
+telemetry::Families cache_families(const model::CacheFigures &figures);
 telemetry::Families tracing_families(const telemetry::ExportFigures &figures);
 
 } /* namespace vecext::api::rest */

@@ -427,6 +427,8 @@ public:
 		append(families, request_families("grpc", reported(*service_.requests, Api::kGrpc, per_collection_)));
 		append(families, quota_families(service_.dispatcher->quota_exceeded()));
 		append(families, database_families(service_.database_figures(), service_.dispatcher->list_collections()));
+		if (const auto cache = service_.cache_figures())
+			append(families, cache_families(*cache));
 		append(families, tracing_families(service_.traces->export_figures()));
 		append(families, memory_families());
 		append(families, process_families());

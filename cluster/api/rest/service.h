@@ -11,6 +11,7 @@
 #include "api/rest/route.h"
 #include "config/settings.h"
 #include "dispatch/dispatcher.h"
+#include "model/cache_figures.h"
 #include "model/database_figures.h"
 #include "snapshot/activity.h"
 #include "telemetry/request_statistics.h"
@@ -35,6 +36,7 @@ struct Service {
 	std::function<model::DatabaseFigures()> database_figures = [] { return model::DatabaseFigures(); };
 	const telemetry::Traces *traces = nullptr; /* outlives the routes, which need it */
 	std::shared_ptr<maintenance::ReplicaAudit> audit{};
+	std::function<std::optional<model::CacheFigures>()> cache_figures = [] { return std::nullopt; };
 	std::chrono::system_clock::time_point started = std::chrono::system_clock::now();
 };
 
@@ -49,6 +51,7 @@ std::string metrics_text(const Service &service, bool per_collection);
 struct TelemetryOptions {
 	uint64_t details_level = 0;
 	bool anonymize = false;
+	bool per_collection = false;     /* successful requests are also counted for each collection */
 	bool is_for_client_1_16 = false; /* it needs fields that we do not measure, and gRPC's calls without statuses */
 };
 

@@ -54,6 +54,7 @@ Answer telemetry(const Service &service, const Call &call)
 	TelemetryOptions options;
 	options.details_level = query_integer(call, "details_level", 0).value_or(0);
 	options.anonymize = query_flag(call, "anonymize", false);
+	options.per_collection = query_flag(call, "per_collection", false);
 	options.is_for_client_1_16 = call.request.header("user-agent").starts_with("python-client/1.16.");
 	query_integer(call, "timeout", 1);
 	return json(telemetry_json(service, call.access, options));

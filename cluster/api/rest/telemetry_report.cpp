@@ -467,6 +467,19 @@ private:
 		else
 			write_endpoints(service_.requests->snapshot(api));
 		out_.end_object();
+		if (options_.per_collection)
+			write_collection_responses(api);
+		out_.end_object();
+	}
+
+	void write_collection_responses(telemetry::Api api)
+	{
+		out_.begin_object("per_collection_responses");
+		for (const auto &[collection, kinds] : service_.requests->by_collection(api)) {
+			out_.begin_object(shown(collection));
+			write_endpoints(kinds);
+			out_.end_object();
+		}
 		out_.end_object();
 	}
 

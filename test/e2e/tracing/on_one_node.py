@@ -22,6 +22,7 @@ from receiver import (
     table_of,
     with_variables,
 )
+from replicated import INDEXED
 from tokens import signed_token
 
 KEY, READ_KEY, COLLECTOR_KEY, MODEL_KEY = "key-of-managers", "key-of-readers", "key-of-collector", "key-of-a-model"
@@ -307,6 +308,36 @@ def test_index_builds_snapshots_and_recoveries_are_traces_of_their_own(node, rec
     node.put("/collections/c/snapshots/recover", {"location": name})
     recovery = receiver.latest("recovery")
     assert recovery.steps() and not recovery.has_failed
+
+
+def test_the_metrics_tell_of_the_memory_and_the_cache_of_postgresql(node):
+    def blocks():
+        own = "SELECT blks_hit, blks_read FROM pg_stat_database WHERE datname = current_database()"
+        return [int(number) for number in node.psql(own).split("|")]
+
+    node.restart()  # the figures are read anew
+    node.put("/collections/packed", {"vectors": {"size": 128, "distance": "Euclid"}} | INDEXED)
+    points = [{"id": i, "vector": [i % 20, i // 20] * 64} for i in range(300)]
+    node.put("/collections/packed/points?wait=true", {"points": points})
+    wait_until(lambda: node.get("/collections/packed")["indexed_vectors_count"] == 300, "the graph")
+    index = f"'{table_of(node, 'packed')}_v1'"
+    node.psql(f"SELECT hnsw_merge({index})")
+    packed = f"SELECT hnsw_prewarm({index}); SELECT bytes FROM hnsw_copy_stats({index})"
+    copy, before = wait_until(lambda: int(node.psql(packed).split()[-1]), "the copy"), blocks()
+    found = wait_until(lambda: "postgres_packed_copy_bytes" in (now := metrics(node)) and now, "the figures")
+    for least, name, most in zip(before, ("hits", "reads"), blocks(), strict=True):
+        assert 0 < least <= found[f"postgres_block_{name}_total"] <= most, name
+    assert copy <= found["postgres_packed_copy_bytes"], f"a copy of {copy} bytes"
+    assert 4 << 20 < found["postgres_memory_resident_bytes"] < 4 << 30
+
+
+def test_telemetry_counts_requests_for_each_collection_if_asked(node):
+    node.post("/collections/packed/points/count", {})
+    asked = node.get("/telemetry?per_collection=true")["requests"]["rest"]["per_collection_responses"]
+    tap.same(asked["packed"]["POST /collections/{collection_name}/points/count"]["200"]["count"], 1)
+    assert "packed" not in str(node.get("/telemetry?per_collection=true&anonymize=true"))
+    assert "per_collection_responses" not in node.get("/telemetry")["requests"]["rest"]
+    node.delete("/collections/packed")
 
 
 def test_the_metrics_tell_of_postgresql_snapshots_and_the_export(node, receiver):
