@@ -41,7 +41,10 @@ constexpr char kServerStart[] = "extract(epoch FROM pg_postmaster_start_time())"
 
 /* A pooler tells its clients a process id of its own making, since it has to route their cancels.
  * It keeps the three settings here apart for each client. But our name would stay on its idle
- * sessions, where the next start would take it for a running sidecar. */
+ * sessions, where the next start would take it for a running sidecar.
+ *
+ * The last column allocates and frees 500 kB, which makes glibc keep 1 MB of free memory instead of 128 kB. Otherwise
+ * each update would get its executor's memory from the kernel anew, and could cost nearly twice as much. */
 constexpr char kGreeting[] = R"(SET standard_conforming_strings = on; SET client_encoding = 'UTF8';
 SET LOCAL search_path = pg_catalog, pg_temp;
 SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', false) END, {}, home,
@@ -54,7 +57,8 @@ SELECT CASE WHEN pg_backend_pid() <> {} THEN set_config('application_name', '', 
 	nullif(datlocprovider = 'b' OR datlocprovider = 'c' AND datcollate ~* '^(C|POSIX|C\.UTF-?8)$', false),
 	nullif(datlocprovider = 'c' AND datctype ~* '^(C|en_..)\.UTF-?8$', false),
 	CASE WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('vecext.application_search_path', true) END,
-	CASE WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('vecext.refuse_untrusted_overloads', true) END
+	CASE WHEN to_regtype(home || '.vector(1)') IS NOT NULL THEN current_setting('vecext.refuse_untrusted_overloads', true) END,
+	octet_length(repeat(repeat('x', 1000), 500))
 FROM (SELECT * FROM pg_database WHERE datname = current_database()) AS own LEFT JOIN (SELECT extnamespace::regnamespace::text AS home FROM pg_extension e
 	WHERE extname IN ('vecext', 'vector') -- the name that requires the other one has no objects
 	ORDER BY EXISTS (SELECT FROM pg_depend WHERE (classid, objid, refclassid) = (e.tableoid, e.oid, e.tableoid))

@@ -7,6 +7,9 @@
  * follow one another, the statement sees all that came before it.
  */
 
+#include <algorithm>
+#include <iterator>
+
 #include "model/error.h"
 #include "postgres/retry_on_lock.h"
 #include "postgres/stall_watch.h"
@@ -58,6 +61,8 @@ void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group)
 		for (const CommitQueue::Member *member : group) {
 			const uint64_t number = operation_ + 1 + changes.size();
 			UpdateStatement change = update_statement({*pool_, table, schema, number}, member->request.operation);
+			change.sql = recorded_change_sql(change.sql, state_.collection, state_.shard, number, &change.parameters,
+											 change.rows);
 			changes.push_back({std::move(change.parameters), std::move(change.sql)});
 			outcomes.push_back({number, change.missing});
 		}
@@ -79,19 +84,23 @@ void LocalShard::record_sql_writes()
 {
 	postgres::Statement change{postgres::Parameters(pool_->types()),
 							   take_sql_writes_sql(state_.collection, state_.shard)};
+	change.sql = recorded_change_sql(change.sql, state_.collection, state_.shard, operation_ + 1, &change.parameters);
 	record({&change, 1});
 }
 
 /* A transaction with an unknown outcome keeps its numbers. PostgreSQL refuses it once a higher one is recorded. */
 void LocalShard::record(std::span<postgres::Statement> changes)
 {
-	uint64_t number = operation_;
-	std::vector<postgres::Statement> statements = {{.sql = kPreferIndexes}};
-	for (postgres::Statement &change : changes) {
-		change.sql = recorded_change_sql(change.sql, state_.collection, state_.shard, ++number, &change.parameters);
-		statements.push_back(std::move(change));
-	}
+	const uint64_t number = operation_ + changes.size();
+	/* Sessions that serve no reads keep the setting, which saves a statement. */
+	const bool serves_reads = &pool_->updates() == pool_.get();
+	std::vector<postgres::Statement> statements;
+	if (serves_reads)
+		statements.push_back({.sql = kPreferIndexes});
+	std::ranges::move(changes, std::back_inserter(statements));
 	const auto run = [&](postgres::Connection &connection) {
+		if (!serves_reads)
+			connection.set("enable_seqscan", "off");
 		return connection.execute_all(statements, model::kNoDeadline);
 	};
 	try {

@@ -45,7 +45,7 @@ BEGIN
 	target := {shard};
 	IF TG_OP <> 'DELETE' THEN
 		SELECT {clock}, EXISTS (SELECT FROM qdrant_storage.settings WHERE name = 'write_lock') INTO next_version, is_locked
-		FROM qdrant_storage.shards s WHERE s.collection = {number} AND s.shard = target;
+		FROM qdrant_storage.shards s WHERE s.collection = {number} AND s.shard = target ORDER BY s.lap DESC LIMIT 1;
 		IF NOT FOUND THEN
 			RAISE serialization_failure USING MESSAGE = 'the collection is newer than the transaction''s snapshot';
 		ELSIF is_locked THEN

@@ -60,7 +60,8 @@ public:
 	{
 	}
 
-	std::vector<postgres::Statement> statements;
+	/* The application's triggers get its own setting, not that of a collection's last update. */
+	std::vector<postgres::Statement> statements = {{.sql = "SELECT set_config('enable_seqscan', NULL, true)"}};
 	std::vector<model::PointId> required; /* points that must exist */
 
 	/* Only a column that a statement leaves out gets its default. So points with the same columns share one. */

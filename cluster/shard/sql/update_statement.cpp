@@ -91,31 +91,53 @@ private:
 	std::vector<std::string> stored_, values_;
 };
 
+/* The points of an upsert as the FROM item u (id, payload, ..., row). */
+struct UpsertedRows {
+	std::string from;
+	std::vector<std::string> vectors; /* the value of each column of the schema */
+};
+
+/* A single point goes without arrays, which saves PostgreSQL a tenth of its work. */
+UpsertedRows upserted_rows(const ShardSchema &schema, const std::vector<const Point *> &points, Parameters *parameters)
+{
+	const Point *single = points.size() == 1 ? points.front() : nullptr;
+	std::string items = single ? parameters->add_point_id(single->id) : ids_sql(points, parameters);
+	std::string names = single ? "id, payload" : "id, payload_text";
+	items += ", " + (single ? parameters->add_jsonb(single->payload ? std::string_view(*single->payload) : "{}")
+							: payloads_sql(points, parameters));
+	UpsertedRows upserted;
+	for (const VectorColumn &vector : schema.vectors) {
+		VectorRows rows = single ? column_row(vector, find_vector(single->vectors, vector.name), parameters)
+								 : vector_rows(vector, points, parameters);
+		if (!rows.array.empty()) {
+			items += ", " + rows.array;
+			names += ", " + vector.column;
+		}
+		upserted.vectors.push_back(std::move(rows.value));
+	}
+	upserted.from = single ? fmt::format("(SELECT {}, 1) AS u ({}, row)", items, names)
+						   : with_parsed_payload(unnest_sql(items, names));
+	return upserted;
+}
+
 /* Unchanged points are left out before the INSERT. ON CONFLICT would lock their rows, and so write their pages. */
 std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &upsert, Parameters *parameters)
 {
-	const auto points = unique_by_id(upsert.points);
-	std::string arrays = ids_sql(points, parameters) + ", " + payloads_sql(points, parameters),
-				names = "id, payload_text";
+	const auto [rows, vectors] = upserted_rows(target.schema, unique_by_id(upsert.points), parameters);
 	const std::string version = version_sql(target, parameters);
 	std::string columns = "id, version, payload", values = "u.id, " + version + ", coalesce(u.payload, '{}')";
 	NewValues next;
 	next.add_payload("coalesce(u.payload, '{}')");
 	std::string replaced = raise_version_sql(version) + ", payload = coalesce(u.payload, '{}')";
 	std::string excluded = raise_version_sql("excluded.version") + ", payload = excluded.payload";
-	for (const VectorColumn &vector : target.schema.vectors) {
-		const VectorRows rows = vector_rows(vector, points, parameters);
-		if (!rows.array.empty()) {
-			arrays += ", " + rows.array;
-			names += ", " + vector.column;
-		}
+	for (size_t i = 0; i < vectors.size(); i++) {
+		const VectorColumn &vector = target.schema.vectors[i];
 		columns += ", " + vector.column;
-		values += ", " + rows.value;
-		next.add_vector(vector, rows.value);
-		replaced += ", " + vector.column + " = " + rows.value;
+		values += ", " + vectors[i];
+		next.add_vector(vector, vectors[i]);
+		replaced += ", " + vector.column + " = " + vectors[i];
 		excluded += ", " + vector.column + " = " + replacement_sql(vector.column, "excluded." + vector.column);
 	}
-	const std::string rows = with_parsed_payload(unnest_sql(arrays, names));
 	const std::string insert =
 		"INSERT INTO " + target.table + " AS t (" + columns + ") SELECT " + values + " FROM " + rows;
 	const bool only_inserts = upsert.mode == model::UpdateMode::kInsertOnly;
@@ -146,6 +168,7 @@ struct UpdateWriter {
 		if (upsert.guard && !upsert.guard->are_new)
 			return assign_columns(unique_by_id(upsert.points), *upsert.guard);
 		out.vectors = target.schema.columns();
+		out.rows = upsert.points.size() == 1 ? ChangedRows::kAtMostOne : ChangedRows::kAny;
 		out.sql = upsert_sql(target, upsert, &out.parameters);
 	}
 
@@ -392,16 +415,17 @@ std::string last_operation_sql(uint64_t collection, uint32_t shard)
 /* The condition runs before the change, and limits its waits for rows. The count is below 0 if the API deletes
  * what SQL has written and the counter does not have yet. */
 std::string recorded_change_sql(const std::string &change, uint64_t collection, uint32_t shard, uint64_t operation,
-								postgres::Parameters *parameters)
+								postgres::Parameters *parameters, ChangedRows rows)
 {
+	const char *added = rows == ChangedRows::kAny ? "sum(added)" : "added"; /* an aggregate is slow to start */
 	const std::string number = parameters->add_integer(static_cast<int64_t>(operation));
 	return fmt::format(
 		"WITH changed AS ({}) UPDATE {}.shards SET {},"
-		" points = points + (SELECT coalesce(sum(added), 0) FROM changed)"
+		" points = points + coalesce((SELECT {} FROM changed), 0)"
 		" + CASE WHEN operation > {} THEN qdrant_storage.fail('{}', 'an outdated write was refused')::int ELSE 0 END"
 		" WHERE {} AND set_config('lock_timeout', '100ms', true) <> ''"
 		" RETURNING greatest(points, 0)",
-		change, kStorageSchema, assign_operation(number), number, kOutdatedOperation,
+		change, kStorageSchema, assign_operation(number), added, number, kOutdatedOperation,
 		in_last_lap(fmt::format("collection = {} AND shard = {}", collection, shard)));
 }
 

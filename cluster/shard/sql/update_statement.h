@@ -29,6 +29,8 @@ struct UpdateTarget {
 	bool is_repeated = false;
 };
 
+enum class ChangedRows : uint8_t { kAny, kAtMostOne };
+
 struct UpdateStatement {
 	enum class Effect : uint8_t { kRows, kPayloads, kVectors, kDeletion };
 
@@ -36,6 +38,7 @@ struct UpdateStatement {
 	/* On the table as t. It ends in "RETURNING ... AS added": how many points each row adds. */
 	std::string sql{};
 	Effect effect = Effect::kRows;
+	ChangedRows rows = ChangedRows::kAny;
 	Columns vectors{};                       /* that it writes */
 	std::optional<model::PointId> missing{}; /* as in UpdateOutcome */
 	std::optional<model::PointId> resume{};  /* `from` of the next part, if there is one */
@@ -62,6 +65,6 @@ std::string last_operation_sql(uint64_t collection, uint32_t shard);
 /* On a single node: runs a change, records it as that operation, and returns the shard's number of points.
  * It raises kOutdatedOperation if a later operation is recorded already. */
 std::string recorded_change_sql(const std::string &change, uint64_t collection, uint32_t shard, uint64_t operation,
-								postgres::Parameters *parameters);
+								postgres::Parameters *parameters, ChangedRows rows = ChangedRows::kAny);
 
 } /* namespace vecext::shard */

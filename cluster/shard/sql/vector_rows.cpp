@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <span>
 
+#include "postgres/own_names.h"
 #include "shard/sql/vector_sql.h"
 #include "shard/sql/wide_sql.h"
 
@@ -70,6 +71,20 @@ VectorRows column_rows(const VectorColumn &vector, const std::vector<const model
 		if (rows[i] != nullptr)
 			dense[i] = std::get<model::DenseVector>(*rows[i]);
 	return is_wide(vector.params) ? wide_rows(vector, dense, parameters) : narrow_rows(vector, dense, parameters);
+}
+
+VectorRows column_row(const VectorColumn &vector, const model::Vector *row, Parameters *parameters)
+{
+	const std::string column = "u." + vector.column;
+	if (row == nullptr)
+		return {"", "NULL::" + postgres::type_sql(column_type(vector))};
+	if (vector.sparse)
+		return {parameters->add_sparse_vector(std::get<model::SparseVector>(*row), vector.sparse_dimensions), column};
+	if (vector.params.multivector)
+		return {parameters->add_multi_vector(std::get<model::MultiVector>(*row)), column};
+	if (is_wide(vector.params))
+		return column_rows(vector, {row}, parameters);
+	return {parameters->add_vector(std::get<model::DenseVector>(*row)), to_column(vector.params, column)};
 }
 
 } /* namespace vecext::shard */

@@ -26,7 +26,10 @@ struct VectorRows {
 VectorRows column_rows(const VectorColumn &vector, const std::vector<const model::Vector *> &rows,
 					   postgres::Parameters *parameters);
 
-/* The same for points, which have a member `vectors`. */
+/* The same for one row, where `array` is a plain value. */
+VectorRows column_row(const VectorColumn &vector, const model::Vector *row, postgres::Parameters *parameters);
+
+/* column_rows() for points, which have a member `vectors`. */
 template <class T>
 VectorRows vector_rows(const VectorColumn &vector, const std::vector<const T *> &points,
 					   postgres::Parameters *parameters)

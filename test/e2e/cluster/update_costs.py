@@ -152,6 +152,7 @@ def test_unchanged_points_are_not_written(nodes):
         nodes,
         "wal_bytes",
         upsert(points),
+        upsert(points[:1]),
         upsert(points, update_mode="update_only"),
         {"update_vectors": {"points": [{"id": i, "vector": values} for i in ids]}},
         {"delete_vectors": {"points": ids, "vector": ["absent"]}},
