@@ -69,10 +69,11 @@ inline model::UpsertPoints numbered_points(uint64_t first, uint64_t count, const
 	return request;
 }
 
-/* More than the journal of a TestReplica holds. */
+/* More than the journal of a TestReplica holds. Each call has another text, so that it is written. */
 inline model::UpsertPoints heavy_point(uint64_t id)
 {
-	return numbered_points(id, 1, R"({"text": ")" + std::string(1 << 20, 'x') + "\"}");
+	static int calls = 0;
+	return numbered_points(id, 1, R"({"text": ")" + std::to_string(++calls) + std::string(1 << 20, 'x') + "\"}");
 }
 
 struct TestReplica {

@@ -148,7 +148,8 @@ TEST_F(Replicas, ADivergedTableIsCopiedWithoutRewritingEqualRows)
 	follower_.append({leader_.lead(numbered_points(0, 10, R"({"a": 1})"))});
 	const std::string untouched = "SELECT xmin FROM " + follower_.table + " WHERE id = '9'",
 					  xmin = node_.value(untouched);
-	const model::UpdateOperation updates[] = {numbered_points(1, 1), model::ClearPayload{ids({uint64_t(1)}), {}}};
+	const model::UpdateOperation updates[] = {numbered_points(1, 1, R"({"b": 1})"),
+											  model::ClearPayload{ids({uint64_t(1)}), {}}};
 	for (const model::UpdateOperation &update : updates) {
 		node_.sql("DELETE FROM " + follower_.table + " WHERE id = '1'");
 		node_.sql("UPDATE " + follower_.table + R"( SET payload = '{"a": 1.0}' WHERE id = '2')");
