@@ -279,13 +279,14 @@ TEST_F(Replicas, ADroppedCollectionLeavesNoRows)
 
 TEST_F(Replicas, AShardOfFormat3BecomesAReplica)
 {
+	for (const uint64_t first : {0u, 5u})
+		node_.toc->get("leader")->update({numbered_points(first, 5)}, kWait);
 	node_.sql(
 		"DROP TABLE journal, backlog; DROP FUNCTION fail, forget_shard CASCADE;"
 		" ALTER TABLE shards DROP lap, ADD PRIMARY KEY (collection, shard), DROP epoch, DROP promised, DROP writes,"
 		" DROP base_epoch, DROP base_operation, DROP copy_from; CREATE ROLE keeper; ALTER TABLE collections OWNER TO "
 		"keeper");
 	for (uint64_t run = 0; run < 2; run++) {
-		node_.toc->get("leader")->update({numbered_points(run * 5, 5)}, kWait);
 		node_.sql("UPDATE format SET version = 3");
 		collection::upgrade_storage(*node_.pool);
 	}
