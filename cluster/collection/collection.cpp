@@ -321,13 +321,11 @@ void Collection::renew_views_later()
  * the build is stalled. */
 scheduling::TableTurns::Turn Collection::turn_for_change()
 {
-	bool interrupts = context_.network != nullptr;
-	return turns_.for_change([&] {
+	return turns_.for_change([this] {
 		TimedChange::keep_waiting(kTurnHolders);
 		if (context_.network)
 			interrupt_snapshot();
-		interrupts = interrupts || indexes_.is_stalled();
-		if (interrupts)
+		if (context_.network || indexes_.is_stalled())
 			indexes_.interrupt();
 	});
 }

@@ -500,6 +500,7 @@ void IndexBuilder::replace_index(Connection &connection, const shard::LocalShard
 		connection.command(drop_index_script(in_storage(name)) + "ALTER INDEX " + in_storage(next) + " RENAME TO " +
 						   name);
 	} catch (const postgres::SqlError &) {
+		building_since_ = std::chrono::steady_clock::now(); /* no work is left to lose */
 		if (!is_ending())
 			drop_unfinished_index(connection, next);
 		throw;
