@@ -73,7 +73,7 @@ def buffers(node, path, body):
     """The least of two requests, because the first also fills PostgreSQL's catalog caches."""
     counts = []
     for _ in range(2):
-        node.post(f"{C}/points/delete?wait=true", {"points": [0]})
+        node.post(f"{C}/points/payload?wait=true", {"points": [0], "payload": {"pad": "y"}})
         load(node, [0])
         counts.append(buffers_of_request(node, path, body))
     return min(counts)
