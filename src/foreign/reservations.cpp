@@ -74,10 +74,12 @@ Reply send_step(const WantedCollection &wanted, rows::Step step, rows::Share sha
 	out.number(wanted.is_serial && share != rows::Share::kFurther);
 	if (!points.empty())
 		out.append(points);
-	const Reply reply = try_request(wanted.remote.endpoint, {.method = "PUT",
-															 .path = rows_path(wanted.remote),
-															 .body = out.bytes(),
-															 .changes = step == rows::Step::kCommit});
+	const char *path = rows_path(wanted.remote);
+	if (wanted.is_held()) /* the server then gives it memory ahead of the updates that wait for it */
+		path = psprintf("%s&commit=" UINT64_FORMAT, path, reserved.commit);
+	const Reply reply =
+		try_request(wanted.remote.endpoint,
+					{.method = "PUT", .path = path, .body = out.bytes(), .changes = step == rows::Step::kCommit});
 	pfree(out.text->data);
 	return reply;
 }

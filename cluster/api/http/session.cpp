@@ -38,12 +38,30 @@ std::array<char, kReadBytes> &read_buffer()
 	return buffer;
 }
 
-/* Memory is claimed before a request is routed. "" if the path names no collection. */
-std::string_view collection_in_path(std::string_view path)
+/* The parameter with its name, as in "timeout=5". "" if the query lacks it. */
+std::string_view raw_parameter(std::string_view query, std::string_view start)
+{
+	for (size_t at = query.find(start); at != std::string_view::npos; at = query.find(start, at + 1))
+		if (at == 0 || query[at - 1] == '&')
+			return query.substr(at, query.find('&', at) - at);
+	return {};
+}
+
+/* Memory is claimed before a request is routed, in the name of its collection or else of "". A COMMIT that holds
+ * points has a name of its own, because the collection's updates keep their memory while they wait for it. */
+std::string_view memory_holder(std::string_view path, std::string_view query)
 {
 	constexpr std::string_view kStart = "/collections/";
+	if (const std::string_view commit = raw_parameter(query, "commit="); !commit.empty())
+		return commit;
 	path = path.starts_with(kStart) ? path.substr(kStart.size()) : "";
 	return path.substr(0, path.find('/'));
+}
+
+std::string_view memory_holder(std::string_view target)
+{
+	const size_t mark = target.find('?');
+	return memory_holder(target.substr(0, mark), mark == std::string_view::npos ? "" : target.substr(mark + 1));
 }
 
 /* In seconds, or 0. The handler refuses what is no number. */
@@ -51,9 +69,8 @@ uint64_t timeout_in_query(std::string_view query)
 {
 	constexpr std::string_view kName = "timeout=";
 	uint64_t seconds = 0;
-	for (size_t at = query.find(kName); at != std::string_view::npos; at = query.find(kName, at + 1))
-		if (at == 0 || query[at - 1] == '&')
-			std::from_chars(query.data() + at + kName.size(), query.data() + query.size(), seconds);
+	if (const std::string_view given = raw_parameter(query, kName); !given.empty())
+		std::from_chars(given.data() + kName.size(), given.data() + given.size(), seconds);
 	return seconds;
 }
 
@@ -239,7 +256,7 @@ bool Session::admit_body()
 		return true;
 	if (!claim_)
 		claim_.emplace(options_.memory->bodies, reader_.missing() > 0 ? reader_.known_bytes() : options_.max_body_bytes,
-					   collection_in_path(reader_.target()));
+					   memory_holder(reader_.target()));
 	if (!claim_->is_granted()) {
 		has_lacked_memory_ = true;
 		clear_deadline();
@@ -379,7 +396,7 @@ Response Session::answer(Request &request)
 		return preflight(request);
 	try {
 		scheduling::Worker::Request running([this] { return watch_client(); }, request.waits_since, descriptor());
-		scheduling::MemoryAccount account(options_.memory->running, collection_in_path(request.path));
+		scheduling::MemoryAccount account(options_.memory->running, memory_holder(request.path, request.query));
 		account.limit_waits(timeout_in_query(request.query));
 		if (std::optional<Response> refused = decode_body(request, options_, account))
 			return *std::move(refused);

@@ -17,7 +17,7 @@ import pytest
 import tap
 from grpc_call import Method, open_channel
 from mock_memory import LAUNCHER, LIMIT_MB, can_mock_limit, used_megabytes
-from peers import PATIENCE, wait_for_agreement
+from peers import PATIENCE, wait_for_agreement, wait_until
 from tap import same
 
 MB = 1 << 20
@@ -216,6 +216,20 @@ def test_a_long_text_keeps_its_words(nodes):
     all_succeed(within_limit(nodes, "a long text", [upsert(f'"vector":{{}},"payload":{{"t":"{text}"}}', 1)]))
     words = {"filter": {"must": {"key": "t", "match": {"text": "first a b last"}}}}
     same(nodes[0].post("/collections/small/points/count", words)["count"], 1)
+
+
+def test_a_commit_gets_memory_while_updates_wait_for_its_points(nodes):
+    (node,) = nodes
+    node.put("/collections/held", {"vectors": {}, "shard_number": 2})
+    node.psql("IMPORT FOREIGN SCHEMA qdrant LIMIT TO (held) FROM SERVER vecextd INTO public")
+    assert isinstance(upsert(f'"vector":{{}},"payload":{{"t":"{"x" * 1000}"}}', 8 * MB, "held")(node), bytes)
+    waiter = upsert(f'"vector":{{}},"payload":{{"t":"{"y" * 10_000}"}}', 3 * MB, "held")
+    writing = "SELECT pid FROM pg_locks WHERE relation = 'qdrant_storage.sql_writes'::regclass AND mode ~ 'RowExcl'"
+    with ThreadPoolExecutor(9) as pool:
+        commit = pool.submit(node.psql, """UPDATE held SET payload = payload || '{"sql": 1}'""")
+        wait_until(lambda: commit.done() or node.psql(writing), "the COMMIT's first write")
+        same([type(answer) for answer in pool.map(waiter, [node] * 8)], [bytes] * 8)
+        commit.result()
 
 
 def test_what_cannot_fit_is_refused(nodes):
