@@ -105,9 +105,9 @@ def test_updates_that_wait_for_a_lock_end_by_their_timeouts(a, b, c):
     ids = ids_on(c)[:1]
     a.put(UPSERT, points(ids, by="earlier"))
     with locked(c, "SHARE") as threads:
-        first = threads.submit(a.request, "PUT", f"{UPSERT}&timeout=3", points(ids, by="first"))
+        first = threads.submit(a.request, "PUT", f"{UPSERT}&timeout=10", points(ids, by="first"))
         wait_for_sessions(c, WAITING, 1)
-        fails(b.request("PUT", f"{UPSERT}&timeout=1", points(ids, by="second")), 408, "'update' timed out")
+        fails(b.request("PUT", f"{UPSERT}&timeout=1", points(ids, by="second")), 408, "'update' timed out after 1s")
         tap.same(len(a.post(f"{ITEMS}/points/query", QUERY)["points"]), 10)
         fails(first.result(), 408, "'update' timed out")
         wait_for_sessions(c, WAITING, 0)
