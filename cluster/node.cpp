@@ -217,6 +217,7 @@ collection::NodeSettings node_settings(const config::StorageSettings &storage)
 	settings.search_timeout_seconds = storage.search_timeout_sec;
 	settings.most_memory = storage.most_memory;
 	settings.memory_limit = telemetry::memory_limit_bytes();
+	settings.replica_memory = std::make_shared<scheduling::ByteBudget>(settings.memory_limit / 8);
 	settings.max_collections = storage.max_collections;
 	constexpr std::chrono::milliseconds kLongestUpdateTurn{500}; /* a longer one may be waiting for a lock */
 	settings.updates = permits_for(storage.cpu.updates, kLongestUpdateTurn);

@@ -93,7 +93,8 @@ shard::UpdateOutcome Collection::update_attached(const model::UpdateOperation &o
 	return with_tables([&](const State &now) {
 		model::UpdateOperation fitted = operation;
 		prepare(now, &fitted);
-		return shard::update_attached_table(*context_.pool, now.schema, fitted, until);
+		return shard::update_attached_table(*context_.pool, now.shards.local().at(0)->attached_commits(), now.schema,
+											fitted, until);
 	});
 }
 

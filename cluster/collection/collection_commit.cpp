@@ -72,6 +72,14 @@ auto hold_columns_in_time(Collection &target, const model::UpdateParams &params)
 	return columns;
 }
 
+/* A RowTransaction takes no number of an operation, so by itself it would not refuse them. */
+void shut_out_abandoned_updates(const State &state, const model::UpdateParams &params)
+{
+	for (const auto &table : state.shards.local())
+		if (!table->shut_out_abandoned(params.begin_until()))
+			throw model::update_timed_out(params);
+}
+
 /* SqlWatch would do it within a second, also after a failure here. */
 void count_written_rows(Collection &target, model::ShardId shard)
 {
@@ -113,6 +121,7 @@ void write_on_node(Collection &target, const State &state, const RowOperations &
 	if (commit != 0)
 		return commits.resume(commit, 0, params, write);
 	auto columns = hold_columns_in_time(target, params);
+	shut_out_abandoned_updates(*target.live_state(), params);
 	const RowTransaction::Sequels sequels = commits.run_alone(params, write);
 	columns.unlock();
 	run_sequels(sequels);
@@ -126,6 +135,7 @@ model::Receipt step_on_node(Collection &target, const model::CommitStep &step, c
 		const auto lock = [&](RowTransaction &transaction) { transaction.lock(*target.live_state(), wanted); };
 		if (step.receipt.transaction == 0) {
 			const auto columns = hold_columns_in_time(target, params);
+			shut_out_abandoned_updates(*target.live_state(), params);
 			return {commits.begin_or_resume(step.commit, params, lock), {}};
 		}
 		commits.resume(step.commit, step.receipt.transaction, params, lock);
@@ -239,18 +249,19 @@ void Collection::write_by_shards(const State &state, RowOperations operations, c
 	if (!is_one_part)
 		params.arrival.reset();
 	std::optional<model::PointId> refused;
-	bool has_written = false;
+	bool has_written = false, is_late = false;
 	try {
-		for (size_t i = 0; i < operations.size() && !refused; i++)
+		for (size_t i = 0; i < operations.size() && !refused && !is_late; i++)
 			for (const shard::UpdateOutcome &outcome : update_shards(state, std::move(operations[i]), params)) {
+				is_late = is_late || !outcome.operation;
 				refused = refused ? refused : outcome.missing;
 				has_written = has_written || !outcome.missing;
 			}
 	} catch (const model::Error &error) {
-		if (is_one_part && std::string_view(error.what()) == model::update_timed_out(params).what())
-			throw; /* it has not begun */
 		throw error.with_sqlstate(model::kPartlyWritten);
 	}
+	if (is_late)
+		throw model::update_timed_out(params).with_sqlstate(is_one_part ? "" : model::kPartlyWritten);
 	if (refused)
 		throw model::changed_since_read(*refused, writes.kind)
 			.with_sqlstate(has_written ? model::kPartlyWritten : model::kConcurrentChange);

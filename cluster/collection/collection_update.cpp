@@ -71,8 +71,11 @@ CollectionSizes sizes_for(const model::StrictModeConfig &limits, const ShardRead
 uint64_t last_operation(const std::vector<shard::UpdateOutcome> &outcomes, const model::UpdateParams &params)
 {
 	uint64_t last = 0;
-	for (const shard::UpdateOutcome &outcome : outcomes)
+	for (const shard::UpdateOutcome &outcome : outcomes) {
+		if (!outcome.operation)
+			throw model::update_timed_out(params);
 		last = std::max(last, *outcome.operation);
+	}
 	for (const shard::UpdateOutcome &outcome : outcomes)
 		if (outcome.missing && params.wait)
 			throw model::point_not_found(model::to_string(*outcome.missing));
@@ -190,7 +193,7 @@ model::UpdateResult Collection::apply(const State &state, UpdateOperation operat
 	return result;
 }
 
-/* Each outcome has its operation. */
+/* A part that has not begun in time has no operation. */
 std::vector<shard::UpdateOutcome> Collection::update_shards(const State &state, UpdateOperation operation,
 															const model::UpdateParams &params)
 {
@@ -200,7 +203,7 @@ std::vector<shard::UpdateOutcome> Collection::update_shards(const State &state, 
 							? update_replicas(state.schema, std::move(operation), params.ordering, params.begin_until())
 							: update_tables(state, std::move(operation), params);
 		if (std::ranges::any_of(outcomes, [](const shard::UpdateOutcome &outcome) { return !outcome.operation; }))
-			throw model::update_timed_out(params);
+			require_alive();
 		return outcomes;
 	} catch (const model::Error &) {
 		require_alive();
@@ -219,7 +222,7 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 	const auto columns = hold_columns(until);
 	wait.end();
 	if (!columns)
-		throw model::update_timed_out(params);
+		return {shard::UpdateOutcome()};
 	const postgres::RoomClaim room(state.stored.number, growth_of(operation));
 	const StatePtr now = this->state(); /* a recovery may have changed the ring */
 	const auto parts = now->shards.layout().split(std::move(operation));

@@ -3,6 +3,7 @@
  */
 #pragma once
 
+#include "base/scheduling/request_memory.h"
 #include "collection/catalog/catalog.h"
 #include "collection/index_worker.h"
 #include "collection/issues.h"
@@ -36,6 +37,7 @@ struct NodeSettings {
 	model::UpkeepSettings upkeep;
 	model::Memory most_memory = model::Memory::kPinned; /* that an index gets */
 	uint64_t memory_limit = uint64_t{16} << 30;         /* of the machine or container, in bytes */
+	std::shared_ptr<scheduling::ByteBudget> replica_memory = std::make_shared<scheduling::ByteBudget>(memory_limit / 8);
 	SqlAccess sql;
 	std::shared_ptr<postgres::Pool> api_pool; /* of postgres/api_role.h; null: no table is attached */
 };

@@ -37,7 +37,8 @@ shard::LeaderCall leader_call(const shard::Target &target, model::Deadline deadl
 class StorageHost final : public shard::ReplicaHost {
 public:
 	StorageHost(const std::shared_ptr<Collection> &owner, std::shared_ptr<shard::LocalShard> table)
-		: owner_(owner), name_(owner->name()), quota_(owner->context().quota), table_(std::move(table))
+		: owner_(owner), name_(owner->name()), quota_(owner->context().quota),
+		  memory_(owner->context().settings.replica_memory), table_(std::move(table))
 	{
 	}
 
@@ -66,6 +67,7 @@ public:
 	{
 		return collection::growth_of(operation);
 	}
+	scheduling::ByteBudget &write_memory() override { return *memory_; }
 	bool is_indexed() override { return !alive()->state()->is_bare(*table_); }
 	void build_indexes() override { alive()->indexes().submit_table_build(table_); }
 	void require_alive() override { alive(); }
@@ -88,6 +90,7 @@ private:
 	const std::weak_ptr<Collection> owner_;
 	const std::string name_;
 	const std::shared_ptr<Quota> quota_;
+	const std::shared_ptr<scheduling::ByteBudget> memory_;
 	const std::shared_ptr<shard::LocalShard> table_;
 };
 

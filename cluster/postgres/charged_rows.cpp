@@ -3,8 +3,9 @@
  */
 #include "postgres/charged_rows.h"
 
+#include <sys/ioctl.h>
+
 #include <algorithm>
-#include <new>
 
 #include "base/scheduling/memory_account.h"
 
@@ -12,45 +13,45 @@ namespace vecext::postgres {
 
 namespace {
 
-size_t bytes_of_row(const PGresult *row)
+int unread_bytes(const PGconn *connection)
 {
-	size_t bytes = 0;
-	for (int column = 0; column < PQnfields(row); column++)
-		bytes += static_cast<size_t>(PQgetlength(row, 0, column));
-	return bytes;
-}
-
-void append_row(const PGresult *row, PGresult *all)
-{
-	const int place = PQntuples(all);
-	for (int column = 0; column < PQnfields(row); column++) {
-		const int length = PQgetisnull(row, 0, column) != 0 ? -1 : PQgetlength(row, 0, column);
-		if (PQsetvalue(all, place, column, PQgetvalue(row, 0, column), length) == 0)
-			throw std::bad_alloc();
-	}
+	int bytes = 0;
+	return ioctl(PQsocket(connection), FIONREAD, &bytes) == 0 ? bytes : 0;
 }
 
 } /* namespace */
 
-/* The first row's result takes the others. Rows without columns cannot be appended, so they count as one. */
-Result receive_charged_rows(PGconn *connection, const std::function<Result()> &next_result, size_t *largest_row)
+/* Bytes that arrive during a read hide as many that were taken. But libpq always has room for kLeastRead. */
+bool ChargedRows::consume_input(PGconn *connection)
 {
-	PQsetSingleRowMode(connection);
-	for (Result all(nullptr);;) {
-		Result next = next_result();
-		const ExecStatusType status = PQresultStatus(next.get());
-		if (status == PGRES_TUPLES_OK && all.get() != nullptr)
-			return all;
-		if (status != PGRES_SINGLE_TUPLE)
-			return next;
-		const size_t bytes = bytes_of_row(next.get());
-		*largest_row = std::max(*largest_row, bytes);
-		scheduling::charge_answer(scheduling::kFoundRowBytes + (scheduling::kFoundCopies * bytes));
-		if (all.get() != nullptr)
-			append_row(next.get(), const_cast<PGresult *>(all.get()));
-		else
-			all = std::move(next);
+	constexpr uint64_t kUnmeasuredReads = 8; /* most results are whole by then */
+	constexpr int kLeastRead = 8192;
+	if (++reads_ <= kUnmeasuredReads)
+		return PQconsumeInput(connection) != 0;
+	const int before = unread_bytes(connection);
+	if (PQconsumeInput(connection) == 0)
+		return false;
+	const int taken = before <= kLeastRead ? before : std::max(before - unread_bytes(connection), kLeastRead);
+	const uint64_t bytes = scheduling::kFoundCopies * static_cast<uint64_t>(taken);
+	charged_ += bytes;
+	scheduling::charge_answer(bytes);
+	return true;
+}
+
+size_t ChargedRows::finish(const PGresult *result) const
+{
+	const int rows = PQntuples(result), columns = PQnfields(result);
+	uint64_t total = 0;
+	size_t largest = 0;
+	for (int row = 0; row < rows; row++) {
+		size_t bytes = 0;
+		for (int column = 0; column < columns; column++)
+			bytes += static_cast<size_t>(PQgetlength(result, row, column));
+		largest = std::max(largest, bytes);
+		total += scheduling::kFoundRowBytes + (scheduling::kFoundCopies * bytes);
 	}
+	scheduling::charge_answer(total - std::min(total, charged_));
+	return largest;
 }
 
 } /* namespace vecext::postgres */

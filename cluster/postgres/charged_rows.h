@@ -1,20 +1,29 @@
 /*
  * charged_rows.h: the result of a read, charged to its request while it arrives.
  *
- * libpq would collect a result of any size before anybody sees it. So a read takes its rows one by one.
+ * libpq collects a result of any size before anybody sees it. Its single-row mode would make a long scroll a third
+ * dearer. So a growing result is charged for the bytes that leave the socket, and a whole one for its rows.
  */
 #pragma once
 
 #include <libpq-fe.h>
 
-#include <functional>
-
-#include "postgres/connection.h"
+#include <cstddef>
+#include <cstdint>
 
 namespace vecext::postgres {
 
-/* Returns the next result of a pipeline's command that has not been read yet: all its rows, or its failure.
- * `largest_row` is raised to the bytes of each row. After an exception, the connection is of no further use. */
-Result receive_charged_rows(PGconn *connection, const std::function<Result()> &next_result, size_t *largest_row);
+/* For one result, on its request's thread. Both calls throw what scheduling::charge_answer() throws. */
+class ChargedRows {
+public:
+	/* PQconsumeInput(). After an exception, the connection is of no further use. */
+	bool consume_input(PGconn *connection);
+
+	/* Returns the bytes of the largest row. */
+	size_t finish(const PGresult *result) const;
+
+private:
+	uint64_t reads_ = 0, charged_ = 0;
+};
 
 } /* namespace vecext::postgres */

@@ -212,7 +212,7 @@ Result Connection::execute(const std::string &sql, const Parameters &parameters,
 	Result result(nullptr);
 	{
 		const StatementSpan span(sql, backend());
-		begin_pipeline(deadline);
+		begin_pipeline(deadline, Isolation::kReadCommitted);
 		send(sql, parameters);
 		result = span.with_rows(receive_pipeline());
 		ended = span;
@@ -221,12 +221,13 @@ Result Connection::execute(const std::string &sql, const Parameters &parameters,
 	return result;
 }
 
-Result Connection::execute_all(std::span<const Statement> statements, Deadline deadline, std::vector<Result> *earlier)
+Result Connection::execute_all(std::span<const Statement> statements, Deadline deadline, std::vector<Result> *earlier,
+							   Isolation isolation)
 {
 	const StatementSpan span(statements.empty() ? std::string_view() : statements.back().sql, backend());
 	if (statements.size() > 1)
 		span.set_number(tracing::kDbBatchSize, static_cast<int64_t>(statements.size()));
-	begin_pipeline(deadline);
+	begin_pipeline(deadline, isolation);
 	make_room(0);
 	for (const Statement &statement : statements)
 		send(statement.sql, statement.parameters);
@@ -253,7 +254,7 @@ void Connection::begin_call(Deadline deadline)
 	interrupted_ = false;
 }
 
-void Connection::begin_pipeline(Deadline deadline)
+void Connection::begin_pipeline(Deadline deadline, Isolation isolation)
 {
 	begin_call(deadline);
 	queued_ = 0;
@@ -264,7 +265,9 @@ void Connection::begin_pipeline(Deadline deadline)
 	if (!PQenterPipelineMode(connection_.get()))
 		lost();
 	if (needs_transaction)
-		queue_own_transaction();
+		queue_own_transaction(isolation);
+	else if (isolation == Isolation::kRepeatableRead) /* it ends with the transaction */
+		queue_command("SET transaction_isolation = 'repeatable read'");
 	for (const std::string &command : waiting_commands_)
 		queue_command(command);
 	waiting_commands_.clear();
@@ -382,19 +385,9 @@ Result Connection::receive_pipeline(std::vector<Result> *earlier)
 		lost();
 	flush();
 	Result last(nullptr), failure(nullptr);
-	const auto first_result = [&](size_t command) {
-		if (command != wanted || failure.get() || !scheduling::MemoryAccount::charges_answer())
-			return next_result();
-		try {
-			return receive_charged_rows(
-				connection_.get(), [this] { return next_result(); }, &most_sent_bytes_);
-		} catch (...) {
-			connection_.reset();
-			throw;
-		}
-	};
 	for (size_t command = 1; command <= queued_; command++) {
-		for (Result result = first_result(command); result.get(); result = next_result()) {
+		const bool is_charged = command == wanted && !failure.get() && scheduling::MemoryAccount::charges_answer();
+		for (Result result = is_charged ? next_charged_result() : next_result(); result.get(); result = next_result()) {
 			if (const auto prepared = preparing_.extract(command);
 				prepared && PQresultStatus(result.get()) != PGRES_COMMAND_OK)
 				drop_statement(prepared.mapped());
@@ -589,6 +582,25 @@ Result Connection::next_result()
 	if (!result.get() && PQstatus(connection_.get()) == CONNECTION_BAD)
 		lost();
 	return result;
+}
+
+Result Connection::next_charged_result()
+{
+	try {
+		ChargedRows charged;
+		while (PQisBusy(connection_.get())) {
+			if (!wait_for(POLLIN, deadline_))
+				on_timeout();
+			if (!charged.consume_input(connection_.get()))
+				lost();
+		}
+		Result result = next_result();
+		most_sent_bytes_ = std::max(most_sent_bytes_, charged.finish(result.get()));
+		return result;
+	} catch (...) {
+		connection_.reset();
+		throw;
+	}
 }
 
 /* Asks the server to cancel, which then answers with an error; one that does not

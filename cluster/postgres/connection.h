@@ -79,6 +79,8 @@ struct Statement {
 	std::string sql{};
 };
 
+enum class Isolation : uint8_t { kReadCommitted, kRepeatableRead };
+
 class Connection {
 public:
 	using Settings = std::map<std::string, std::string>;
@@ -93,9 +95,9 @@ public:
 	Result execute(const std::string &sql, const Parameters &parameters, Deadline deadline);
 
 	/* One transaction in one round trip. Returns the last statement's result. `earlier`, if given, then ends in
-	 * the results of the other statements that return rows. */
-	Result execute_all(std::span<const Statement> statements, Deadline deadline,
-					   std::vector<Result> *earlier = nullptr);
+	 * the results of the other statements that return rows. Within a caller's transaction, the level stays the default. */
+	Result execute_all(std::span<const Statement> statements, Deadline deadline, std::vector<Result> *earlier = nullptr,
+					   Isolation isolation = Isolation::kReadCommitted);
 
 	/* Statements that cannot be prepared or run in a transaction; several may be
 	 * separated by semicolons. Results are in text. A BEGIN must come first in its text. Behind a
@@ -171,7 +173,7 @@ private:
 	static std::string assignments(const char *verb, const Settings &settings);
 	std::string renaming(); /* the SET that the calling thread's trace needs, or "" */
 	void begin_call(Deadline deadline);
-	void begin_pipeline(Deadline deadline);
+	void begin_pipeline(Deadline deadline, Isolation isolation);
 	void make_room(size_t bytes);
 	void queue_command(const std::string &sql);
 	const std::string &prepared_name(const std::string &sql);
@@ -184,6 +186,7 @@ private:
 	bool wait_for(short events, Deadline deadline);
 	void flush();
 	Result next_result();
+	Result next_charged_result();
 	void on_timeout();
 	void send_cancel();
 	void await_cancel();
@@ -196,7 +199,7 @@ private:
 	std::string guard_query() const;
 	bool is_guard_alarm(std::string_view sqlstate, std::string_view message) const;
 	Settings transaction_settings() const;
-	void queue_own_transaction();
+	void queue_own_transaction(Isolation isolation);
 	void begin_own_transaction();
 	void commit_own_transaction();
 	void abort_own_transaction();

@@ -68,12 +68,12 @@ Connection::Settings Connection::transaction_settings() const
 
 /* One statement for all, since each would cost the server five messages. But that statement's own names must not be
  * resolved by the path that the pooler's session happens to have. */
-void Connection::queue_own_transaction()
+void Connection::queue_own_transaction(Isolation isolation)
 {
 	std::string sql = guard_query();
 	for (const auto &[name, value] : transaction_settings())
 		sql += ", set_config(" + quote_literal(name) + ", " + quote_literal(value) + ", true)";
-	queue_command(kBeginOwn);
+	queue_command(isolation == Isolation::kRepeatableRead ? "BEGIN ISOLATION LEVEL REPEATABLE READ" : kBeginOwn);
 	queue_command(std::string("SET LOCAL search_path = ") + kCatalogPath);
 	queue_command(sql);
 	waiting_commands_.clear();

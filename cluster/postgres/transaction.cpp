@@ -3,6 +3,8 @@
  */
 #include "postgres/transaction.h"
 
+#include <spdlog/spdlog.h>
+
 #include <random>
 
 #include "postgres/sql_error.h"
@@ -51,6 +53,16 @@ void run_in_transaction(Connection &connection, const std::function<void(Connect
 }
 
 } /* namespace */
+
+RollbackGuard::~RollbackGuard()
+{
+	try {
+		if (connection_.is_open() && !connection_.is_idle())
+			connection_.command("ROLLBACK", std::chrono::steady_clock::now() + std::chrono::seconds(1));
+	} catch (const std::exception &error) {
+		spdlog::debug("A rollback failed, so the pool closes its connection: {}", error.what());
+	}
+}
 
 void run_once(Pool &pool, const std::function<void(Connection &)> &work, Deadline deadline)
 {

@@ -20,6 +20,23 @@ inline constexpr char kLiftTimeLimits[] =
 	"SELECT set_config(name, '0', true) FROM unnest(ARRAY['statement_timeout', 'transaction_timeout']) AS name"
 	" WHERE current_setting(name, true) <> '0'";
 
+/* Begins a transaction of several round trips. The server ends it if we vanish. */
+inline constexpr char kBeginBlock[] =
+	"BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL idle_in_transaction_session_timeout = '60s';";
+
+/* Rolls back the transaction that the connection has at the guard's end, if any. The pool can then keep the connection. */
+class RollbackGuard {
+public:
+	explicit RollbackGuard(Connection &connection) : connection_(connection) {}
+	~RollbackGuard();
+
+	RollbackGuard(const RollbackGuard &) = delete;
+	RollbackGuard &operator=(const RollbackGuard &) = delete;
+
+private:
+	Connection &connection_;
+};
+
 /* Calls `work` within a transaction, and commits. What it throws rolls back, but for a
  * ConnectionLost: then the transaction has been committed, or `work` is called again. When
  * the server stays away for too long, ConnectionLost is thrown and nothing is known.

@@ -293,8 +293,10 @@ void Driver::write_group(Client &client, Turn turn, shard::CommitQueue::Group gr
 		turn.unlock();
 		group.front()->pass_turn();
 		client.await_followers(start);
-		for (size_t i = 0; i < group.size(); i++)
-			group[i]->outcome = executed[i].outcome;
+		if (std::ranges::all_of(executed,
+								&shard::Executed::is_last)) /* otherwise the journal tells each what is left */
+			for (size_t i = 0; i < group.size(); i++)
+				group[i]->outcome = executed[i].outcome;
 	} catch (const model::Error &error) {
 		spdlog::debug("{}: {} updates run alone, because their group failed: {}", title_, group.size(), error.what());
 	}

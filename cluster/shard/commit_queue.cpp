@@ -17,7 +17,7 @@ namespace {
 constexpr size_t kMostPointsOfMember = 32, kMostMembers = 64;
 constexpr std::chrono::milliseconds kLookAtCaller{100};
 
-/* Such an update may go in several parts, and a group has only one. */
+/* Each of its points gets a copy, and a leader holds those of the whole group in memory. */
 bool sets_long_payload(const model::UpdateOperation &operation)
 {
 	const auto payload_bytes = [](const auto &request) -> size_t {

@@ -23,6 +23,7 @@
 #include "model/placement.h"
 #include "model/update.h"
 #include "postgres/pool.h"
+#include "shard/attached/ordered_commits.h"
 #include "shard/commit_queue.h"
 #include "shard/read_request.h"
 #include "shard/shard_schema.h"
@@ -62,6 +63,12 @@ public:
 	 * `begin_until`. If its outcome stays unknown, it cannot take effect after the next one. Vectors are as_stored(). */
 	UpdateOutcome update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until);
 
+	/* Before a write outside the shard's turn: no update whose outcome is unknown can take effect afterwards. False if
+	 * such an update holds its locks beyond `until`. */
+	[[nodiscard]] bool shut_out_abandoned(Time until);
+
+	OrderedCommits &attached_commits() { return attached_commits_; }
+
 	/* Adds what SQL has written to the counters, as one operation. Does nothing if the shard stays busy. */
 	void fold_sql_writes(Time begin_until);
 
@@ -98,7 +105,10 @@ private:
 
 	/* With writing_ held. */
 	void commit(const ShardSchema &schema, CommitQueue::Group group);
-	void record(std::span<postgres::Statement> changes);
+	void record(size_t operations, const std::function<postgres::Result(postgres::Connection &)> &write);
+	void record_at_once(std::vector<postgres::Statement> &changes, postgres::Isolation isolation);
+	void record_under_locks(const ShardSchema &schema, CommitQueue::Group group,
+							std::span<const postgres::Statement> changes);
 	void record_sql_writes();
 
 	std::shared_ptr<postgres::Pool> pool_;
@@ -106,7 +116,8 @@ private:
 	std::string table_;
 	CommitQueue queue_;
 	std::timed_mutex writing_;
-	bool is_in_doubt_ = false; /* the last transaction may still commit; under writing_ */
+	std::atomic<bool> is_in_doubt_ = false; /* the last transaction may still commit; set under writing_ */
+	OrderedCommits attached_commits_;
 	std::atomic<uint64_t> operation_;
 	std::atomic<uint64_t> points_;
 

@@ -8,13 +8,14 @@
  */
 
 #include <algorithm>
-#include <iterator>
 
 #include "model/error.h"
+#include "model/rows.h"
 #include "postgres/retry_on_lock.h"
 #include "postgres/stall_watch.h"
 #include "postgres/transaction.h"
 #include "postgres/wanted_while.h"
+#include "shard/held_points.h"
 #include "shard/local_shard.h"
 #include "shard/sql/read_target.h"
 #include "shard/sql/update_statement.h"
@@ -55,23 +56,52 @@ void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group)
 	const std::string table = table_ + size_comment(points_);
 	std::vector<postgres::Statement> changes;
 	std::vector<UpdateOutcome> outcomes;
+	auto isolation = postgres::Isolation::kReadCommitted;
 	try {
 		if (is_in_doubt_)
 			record_sql_writes();
 		for (const CommitQueue::Member *member : group) {
 			const uint64_t number = operation_ + 1 + changes.size();
-			UpdateStatement change = update_statement({*pool_, table, schema, number}, member->request.operation);
+			const UpdateTarget target{
+				.pool = *pool_, .table = table, .schema = schema, .version = number, .points = points_};
+			UpdateStatement change = update_statement(target, member->request.operation);
 			change.sql = recorded_change_sql(change.sql, state_.collection, state_.shard, number, &change.parameters,
 											 change.rows);
 			changes.push_back({std::move(change.parameters), std::move(change.sql)});
 			outcomes.push_back({number, change.missing});
+			if (may_miss_points(member->request.operation))
+				isolation = postgres::Isolation::kRepeatableRead;
 		}
-		record(changes);
+		try {
+			record_at_once(changes, isolation);
+		} catch (const postgres::SqlError &error) {
+			if (error.sqlstate() != model::kConcurrentChange)
+				throw;
+			if (is_in_doubt_) /* the numbers are spent, so update() begins again */
+				return;
+			record_under_locks(schema, group, changes);
+		}
 	} catch (const postgres::Unwanted &) {
 		throw postgres::StallWatch::timeout();
 	}
 	for (size_t i = 0; i < group.size(); i++)
 		group[i]->outcome = outcomes[i];
+}
+
+bool LocalShard::shut_out_abandoned(Time until)
+{
+	if (!is_in_doubt_)
+		return true;
+	const postgres::WantedWhile wanted([&] { return Time::clock::now() < until; });
+	const auto attempt = [&] {
+		for (const std::unique_lock lock(writing_, until); lock && is_in_doubt_;)
+			record_sql_writes();
+	};
+	try {
+		return postgres::retry_on_lock(until, attempt) && !is_in_doubt_;
+	} catch (const postgres::Unwanted &) {
+		return false;
+	}
 }
 
 void LocalShard::fold_sql_writes(Time begin_until)
@@ -85,30 +115,61 @@ void LocalShard::record_sql_writes()
 	postgres::Statement change{postgres::Parameters(pool_->types()),
 							   take_sql_writes_sql(state_.collection, state_.shard)};
 	change.sql = recorded_change_sql(change.sql, state_.collection, state_.shard, operation_ + 1, &change.parameters);
-	record({&change, 1});
+	std::vector changes{std::move(change)};
+	record_at_once(changes, postgres::Isolation::kReadCommitted);
 }
 
-/* A transaction with an unknown outcome keeps its numbers. PostgreSQL refuses it once a higher one is recorded. */
-void LocalShard::record(std::span<postgres::Statement> changes)
+/* Sessions that serve no reads keep the setting of kPreferIndexes. For others, it is put in front of the changes. */
+void LocalShard::record_at_once(std::vector<postgres::Statement> &changes, postgres::Isolation isolation)
 {
-	const uint64_t number = operation_ + changes.size();
-	/* Sessions that serve no reads keep the setting, which saves a statement. */
+	const size_t operations = changes.size();
 	const bool serves_reads = &pool_->updates() == pool_.get();
-	std::vector<postgres::Statement> statements;
 	if (serves_reads)
-		statements.push_back({.sql = kPreferIndexes});
-	std::ranges::move(changes, std::back_inserter(statements));
-	const auto run = [&](postgres::Connection &connection) {
+		changes.insert(changes.begin(), postgres::Statement{.sql = kPreferIndexes});
+	record(operations, [&](postgres::Connection &connection) {
 		if (!serves_reads)
 			connection.set("enable_seqscan", "off");
-		return connection.execute_all(statements, model::kNoDeadline);
+		return connection.execute_all(changes, model::kNoDeadline, nullptr, isolation);
+	});
+}
+
+void LocalShard::record_under_locks(const ShardSchema &schema, CommitQueue::Group group,
+									std::span<const postgres::Statement> changes)
+{
+	std::vector<HeldPoints> points;
+	for (const CommitQueue::Member *member : group)
+		points.emplace_back(UpdateTarget{*pool_, table_, schema}, member->request.operation);
+	record(group.size(), [&](postgres::Connection &connection) {
+		const postgres::RollbackGuard guard(connection);
+		connection.command(begin_update_sql());
+		for (const HeldPoints &held : points)
+			held.lock(connection);
+		postgres::Result result = connection.execute_all(changes, model::kNoDeadline);
+		connection.command("COMMIT");
+		return result;
+	});
+}
+
+/* A transaction with an unknown outcome keeps its numbers. PostgreSQL refuses it once a higher one is recorded. That
+ * includes one whose connection was lost, whatever has become of the pool's repetition. */
+void LocalShard::record(size_t operations, const std::function<postgres::Result(postgres::Connection &)> &write)
+{
+	const uint64_t number = operation_ + operations;
+	const auto run = [&](postgres::Connection &connection) {
+		try {
+			return write(connection);
+		} catch (const postgres::ConnectionLost &) {
+			operation_ = number;
+			is_in_doubt_ = true;
+			throw;
+		}
 	};
 	try {
 		const postgres::Result result = pool_->updates().run(model::kNoDeadline, run);
 		if (result.rows() != 1)
 			throw model::internal("the shard is not in the catalog");
+		is_in_doubt_ = operation_ == number; /* after a repetition */
 		set_counters(number, static_cast<uint64_t>(result.integer(0, 0)));
-		is_in_doubt_ = false;
 	} catch (const postgres::SqlError &error) {
 		if (error.sqlstate() == kOutdatedOperation) { /* as when the pool has repeated a group that was committed */
 			const std::string sql = last_operation_sql(state_.collection, state_.shard);

@@ -15,11 +15,6 @@ namespace vecext::collection {
 
 namespace {
 
-/* Plans are cached, and one that was made for a short table would go on reading all of a long one. */
-constexpr char kBeginRows[] =
-	"BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '100ms';"
-	" SET LOCAL idle_in_transaction_session_timeout = '60s'; SET LOCAL enable_seqscan = off; SELECT ";
-
 /* It returns the gain, and one of the new ids that another transaction has inserted first. */
 constexpr char kCountedRows[] = R"(WITH changed AS ({}, t.id)
 INSERT INTO qdrant_storage.sql_writes SELECT {}, {}, coalesce(sum(added), 0) FROM changed
@@ -31,18 +26,9 @@ constexpr int kSerialTurnLock = 4243; /* the first key of an advisory lock; the 
 
 RowTransaction::RowTransaction(postgres::Pool &pool, postgres::Connection &connection)
 	: pool_(pool), connection_(connection),
-	  version_(std::stoull(connection.command(std::string(kBeginRows) + shard::kClockVersion).text(0, 0)))
+	  version_(
+		  std::stoull(connection.command(shard::begin_update_sql() + "; SELECT " + shard::kClockVersion).text(0, 0)))
 {
-}
-
-RowTransaction::~RowTransaction()
-{
-	try {
-		if (connection_.is_open() && !connection_.is_idle())
-			connection_.command("ROLLBACK");
-	} catch (const std::exception &error) {
-		spdlog::debug("A rollback failed, so the pool closes its connection: {}", error.what());
-	}
 }
 
 void RowTransaction::await_locks_until(model::Deadline::Time until)

@@ -8,7 +8,7 @@
 #pragma once
 
 #include "collection/rows/reserving.h"
-#include "postgres/connection.h"
+#include "postgres/transaction.h"
 
 namespace vecext::collection {
 
@@ -19,7 +19,6 @@ public:
 
 	/* Begins it. Locks are awaited only for a moment, as postgres::retry_on_lock() needs it. */
 	RowTransaction(postgres::Pool &pool, postgres::Connection &connection);
-	~RowTransaction(); /* rolls back, unless it was committed */
 
 	RowTransaction(const RowTransaction &) = delete;
 	RowTransaction &operator=(const RowTransaction &) = delete;
@@ -45,6 +44,7 @@ private:
 
 	postgres::Pool &pool_;
 	postgres::Connection &connection_;
+	postgres::RollbackGuard rollback_{connection_};
 	uint64_t version_ = 0; /* that its rows are offered */
 };
 

@@ -60,8 +60,7 @@ public:
 	{
 	}
 
-	/* The application's triggers get its own setting, not that of a collection's last update. */
-	std::vector<postgres::Statement> statements = {{.sql = "SELECT set_config('enable_seqscan', NULL, true)"}};
+	std::vector<postgres::Statement> statements;
 	std::vector<model::PointId> required; /* points that must exist */
 
 	/* Only a column that a statement leaves out gets its default. So points with the same columns share one. */
@@ -383,8 +382,8 @@ std::optional<model::PointId> first_absent(postgres::Pool &pool, const TableShap
 
 } /* namespace */
 
-UpdateOutcome update_attached_table(postgres::Pool &pool, ShardSchema schema, const model::UpdateOperation &operation,
-									model::Deadline deadline)
+UpdateOutcome update_attached_table(postgres::Pool &pool, OrderedCommits &commits, ShardSchema schema,
+									const model::UpdateOperation &operation, model::Deadline deadline)
 {
 	if (schema.shape.attached->is_view)
 		throw model::wrong_input("The attached view " + schema.shape.attached->relation +
@@ -392,6 +391,7 @@ UpdateOutcome update_attached_table(postgres::Pool &pool, ShardSchema schema, co
 	if (!schema.shape.attached->has_unique_id)
 		throw model::wrong_input("The attached table " + schema.shape.attached->relation +
 								 " is read-only, because no index keeps its ids unique. Write it with SQL");
+	commits.await_abandoned(pool.updates(), deadline);
 	check_write_filter(pool, schema, operation, deadline);
 	schema.shape.is_target = true;
 	TableWriter writer(schema, pool.types());
@@ -399,12 +399,9 @@ UpdateOutcome update_attached_table(postgres::Pool &pool, ShardSchema schema, co
 	const UpdateOutcome outcome{0, first_absent(pool, schema.shape, writer.required, deadline)};
 	pool.updates().run(deadline, [&](postgres::Connection &connection) {
 		try {
-			return connection.execute_all(writer.statements, deadline);
+			commits.commit(connection, writer.statements, deadline);
 		} catch (const postgres::SqlError &error) {
 			throw with_refusal_unwrapped(error);
-		} catch (const postgres::ConnectionLost &loss) {
-			throw model::Error(model::ErrorKind::kUnavailable,
-							   "the update may or may not have been committed: " + model::bare_text(loss));
 		}
 	});
 	return outcome;

@@ -5,6 +5,8 @@
 
 #include <utility>
 
+#include "shard/sql/update_statement.h"
+
 namespace vecext::shard {
 
 using postgres::Parameters;
@@ -226,14 +228,12 @@ Result Journal::run(const Statements &statements, std::vector<Result> *earlier)
 	});
 }
 
-/* Plans are cached. One that was made for a short journal would go on reading all of a long one. */
 Statement transaction_settings(std::chrono::seconds lock_timeout)
 {
-	return {.sql =
-				fmt::format("SELECT set_config('lock_timeout', '{}s', true), set_config('enable_seqscan', 'off', true),"
-							" CASE current_setting('synchronous_commit') WHEN 'off' THEN "
-							"set_config('synchronous_commit', 'local', true) END",
-							lock_timeout.count())};
+	return {.sql = fmt::format("{}, set_config('lock_timeout', '{}s', true),"
+							   " CASE current_setting('synchronous_commit') WHEN 'off' THEN "
+							   "set_config('synchronous_commit', 'local', true) END",
+							   kPreferIndexes, lock_timeout.count())};
 }
 
 /* The ids of all entries lie in one array, of which each takes its slice. */
@@ -252,17 +252,17 @@ Statement insert_entries(const ReplicaTables &tables, std::span<const journal::E
 		push_value(&resumes, entry->resume());
 	}
 	Statement insert;
-	std::string arrays = add_list(&insert.parameters, requests, "uuid");
+	std::vector arrays{add_list(&insert.parameters, requests, "uuid")};
 	for (const std::string *list : {&operations, &epochs, &ages, &weights, &firsts, &lasts})
-		arrays += ", " + add_list(&insert.parameters, *list, "bigint");
+		arrays.push_back(add_list(&insert.parameters, *list, "bigint"));
 	for (const std::string *list : {&missing, &resumes})
-		arrays += ", " + add_list(&insert.parameters, *list, "point_id");
+		arrays.push_back(add_list(&insert.parameters, *list, "point_id"));
 	insert.sql =
 		fmt::format("INSERT INTO qdrant_storage.journal SELECT {}, {}, operation, epoch, request,"
 					" clock_timestamp() - age * interval '1 ms', weight, ({})[first : last], missing, resume"
-					" FROM unnest({}) AS u (request, operation, epoch, age, weight, first, last, missing, resume)",
+					" FROM {} AS u (request, operation, epoch, age, weight, first, last, missing, resume)",
 					add_unsigned(&insert.parameters, tables.collection), add_unsigned(&insert.parameters, tables.shard),
-					add_list(&insert.parameters, ids, "point_id"), arrays);
+					add_list(&insert.parameters, ids, "point_id"), elements_sql(arrays, entries.size()));
 	return insert;
 }
 

@@ -14,6 +14,7 @@
 #include "shard/journal/leader_statement.h"
 #include "shard/journal/patch.h"
 #include "shard/journal/replica_rows.h"
+#include "shard/journal/write_memory.h"
 #include "shard/sql/read_target.h"
 
 namespace vecext::shard {
@@ -63,10 +64,12 @@ public:
 private:
 	using Work = std::function<void(const AdoptedSchema &)>;
 
-	Executed execute_once(const ShardSchema &schema, const UpdateRequest &request, const Leadership &leadership);
+	Executed execute_once(const ShardSchema &schema, const UpdateRequest &request, const Leadership &leadership,
+						  model::Deadline::Time begin_until);
 	void lead(const Leadership &leadership, model::Deadline::Time begin_until, const ReplicaHost::Work &work);
 	std::vector<Executed> commit_operations(const ShardSchema &schema, std::span<const UpdateRequest> requests,
-											const Leadership &leadership, const RequestProgress &known);
+											const Leadership &leadership, const RequestProgress &known,
+											model::Deadline::Time begin_until);
 	void commit_changes(const AdoptedSchema &adopted, std::span<const replica::Change> changes, uint64_t acknowledged);
 	std::vector<journal::Change> new_changes(std::span<const replica::Change> changes);
 	ReplicaTables sized_tables() const;
@@ -113,7 +116,7 @@ Executed JournaledShard::execute(const UpdateRequest &request, const Leadership 
 	Executed executed;
 	lead(leadership, begin_until.time, [&](const ShardSchema &schema, uint32_t) {
 		if (!begin_until.gone || !*begin_until.gone)
-			executed = execute_once(schema, request, leadership);
+			executed = execute_once(schema, request, leadership, begin_until.time);
 	});
 	if (!executed.is_last)
 		unfinished_ = request.id;
@@ -124,8 +127,9 @@ std::vector<Executed> JournaledShard::execute_group(std::span<const UpdateReques
 													const Leadership &leadership, model::Deadline::Time begin_until)
 {
 	std::vector<Executed> executed;
-	lead(leadership, begin_until,
-		 [&](const ShardSchema &schema, uint32_t) { executed = commit_operations(schema, requests, leadership, {}); });
+	lead(leadership, begin_until, [&](const ShardSchema &schema, uint32_t) {
+		executed = commit_operations(schema, requests, leadership, {}, begin_until);
+	});
 	if (executed.empty())
 		throw replica_busy("the collection is changing its columns");
 	return executed;
@@ -157,13 +161,13 @@ UpdateOutcome JournaledShard::recall(const RequestId &request)
 /* A request is taken to be new until its transaction says otherwise. Any other refusal may hide a
  * repetition too: the quota or the columns can have changed since the request was applied. */
 Executed JournaledShard::execute_once(const ShardSchema &schema, const UpdateRequest &request,
-									  const Leadership &leadership)
+									  const Leadership &leadership, model::Deadline::Time begin_until)
 {
 	const Position before = whole_position();
 	RequestProgress known = unfinished_ == request.id ? journal_.progress_of(request.id) : RequestProgress();
 	for (bool is_first = true; !known.outcome.operation || known.resume; is_first = false) {
 		try {
-			return commit_operations(schema, {&request, 1}, leadership, known).front();
+			return commit_operations(schema, {&request, 1}, leadership, known, begin_until).front();
 		} catch (const postgres::Unwanted &) {
 			throw;
 		} catch (const postgres::ConnectionLost &) {
@@ -189,7 +193,8 @@ Executed JournaledShard::execute_once(const ShardSchema &schema, const UpdateReq
 /* `known` is empty if there are several requests. */
 std::vector<Executed> JournaledShard::commit_operations(const ShardSchema &schema,
 														std::span<const UpdateRequest> requests,
-														const Leadership &leadership, const RequestProgress &known)
+														const Leadership &leadership, const RequestProgress &known,
+														model::Deadline::Time begin_until)
 {
 	postgres::Growth growth;
 	if (std::ranges::any_of(requests, [this](const UpdateRequest &request) { return adds_data(request.operation); }))
@@ -219,6 +224,8 @@ std::vector<Executed> JournaledShard::commit_operations(const ShardSchema &schem
 		executed.push_back({{next.position.operation, update.missing}, std::nullopt, !update.resume});
 		statements.emplace_back(tables_, schema, next, std::move(update), &transaction.statements);
 	}
+	const auto memory =
+		claim_write_memory(host_->write_memory(), tables_.collection, transaction.statements, begin_until);
 	std::vector<postgres::Result> results;
 	results.push_back(journal_.commit(transaction, &results));
 
@@ -270,6 +277,7 @@ void JournaledShard::commit_changes(const AdoptedSchema &adopted, std::span<cons
 	transaction.statements.push_back(insert_entries(tables_, entries));
 	transaction.statements.push_back(
 		arrive_at(tables_, decode_position(entries.back()->position()), decoded.back().points()));
+	const auto memory = claim_write_memory(host_->write_memory(), tables_.collection, transaction.statements);
 	journal_.commit(transaction);
 	journal_.advance(transaction, entries, decoded.back().points());
 	was_full_ = false;
@@ -321,6 +329,7 @@ void JournaledShard::apply_patch(const replica::Patch &patch)
 		const postgres::RoomClaim room(tables_.collection, {status.is_whole() ? 0 : patch.body->size(), true});
 		Journal::Transaction transaction = journal_.begin(status.is_whole() ? 0 : common.operation);
 		write_patch(tables_, adopted, status, decoded, &transaction.statements);
+		const auto memory = claim_write_memory(host_->write_memory(), tables_.collection, transaction.statements);
 		journal_.commit(transaction);
 		journal_.status(); /* for the shard's counters */
 	});

@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 
+#include "base/scheduling/request_memory.h"
 #include "postgres/disk_room.h"
 #include "shard/local_shard.h"
 #include "shard/replica_storage.h"
@@ -28,7 +29,8 @@ public:
 
 	virtual bool adds_data(const model::UpdateOperation &operation) = 0;
 	virtual postgres::Growth growth_of(const model::UpdateOperation &operation) = 0;
-	virtual bool has_room(uint8_t free_percent) = 0; /* on the disk, and within the quota */
+	virtual bool has_room(uint8_t free_percent) = 0;    /* on the disk, and within the quota */
+	virtual scheduling::ByteBudget &write_memory() = 0; /* of write_memory.h */
 
 	virtual bool is_indexed() = 0;
 	virtual void build_indexes() = 0;

@@ -83,9 +83,8 @@ RowSource row_source(const AdoptedSchema &adopted, const journal::Rows &rows, Pa
 			fmt::format("CASE WHEN ({0})[u.row * {1}] IS NOT NULL THEN ({0})[(u.row - 1) * {1} + 1 : u.row * {1}] END",
 						add_list(parameters, vectors.values(), type), vectors.pieces()));
 	}
-	return {
-		fmt::format("unnest({}) WITH ORDINALITY AS u ({}, row)", prefixed_list("", arrays), prefixed_list("", names)),
-		prefixed_list("", columns), prefixed_list("", values)};
+	return {fmt::format("{} AS u ({}, row)", elements_sql(arrays, count_ids(rows.ids())), prefixed_list("", names)),
+			prefixed_list("", columns), prefixed_list("", values)};
 }
 
 /* A column that the sender lacks becomes NULL. Images are compared, since 1.0 = 1 and -0 = 0. */

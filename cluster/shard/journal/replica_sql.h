@@ -3,7 +3,7 @@
  */
 #pragma once
 
-#include <fmt/core.h>
+#include <fmt/format.h>
 
 #include <string>
 #include <string_view>
@@ -59,6 +59,14 @@ inline std::string add_id(postgres::Parameters *parameters, std::string_view id)
 inline std::string add_unsigned(postgres::Parameters *parameters, uint64_t value)
 {
 	return parameters->add_integer(static_cast<int64_t>(value));
+}
+
+/* A FROM item with the elements of arrays of that length, and then their place. One row goes without unnest(), which
+ * sets up a store for each array. */
+inline std::string elements_sql(const std::vector<std::string> &arrays, size_t length)
+{
+	return length == 1 ? fmt::format("(SELECT ({})[1], 1)", fmt::join(arrays, ")[1], ("))
+					   : fmt::format("unnest({}) WITH ORDINALITY", fmt::join(arrays, ", "));
 }
 
 /* ReplicaTables::own and row with parameters. All shards can then share one prepared statement. */

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "postgres/own_names.h"
 #include "shard/sql/read_target.h"
@@ -63,15 +64,21 @@ struct HasIndex {
 
 bool has_few_matches(const UpdateTarget &target, const OwnTarget &table, const PayloadQuery &query)
 {
+	if (std::cmp_less_equal(target.points, kMostListedPoints))
+		return true;
 	Parameters parameters(table.extension.types);
 	const std::string sql =
 		"SELECT " + index_count_sql(table, parameters.add_jsonb(query.json), false) + from_lock_on(table.table);
 	return target.pool.updates().execute(model::kNoDeadline, sql, parameters).integer(0, 0) <= kMostListedPoints;
 }
 
-/* The array of the ids that pass the conjuncts about the payload. None if the planner is to find them. */
-std::optional<std::string> listed_ids_sql(const UpdateTarget &target, Filter conjuncts, Parameters *parameters)
+/* The tid[] of the rows that pass the conjuncts about the payload. None if the planner is to find them. With a single
+ * field, it has no wrong index to choose. */
+std::optional<std::string> listed_rows_sql(const UpdateTarget &target, Filter conjuncts, Parameters *parameters)
 {
+	if (!target.in_parts && conjuncts.must.size() == 1 &&
+		std::holds_alternative<model::FieldCondition>(conjuncts.must[0]))
+		return std::nullopt;
 	const size_t left_out = std::erase_if(conjuncts.must, [&](const Condition &condition) {
 		return !is_whole_filter(payload_query({{condition}, {}, {}, {}}, target.schema));
 	});
@@ -86,19 +93,27 @@ std::optional<std::string> listed_ids_sql(const UpdateTarget &target, Filter con
 	const std::string json = parameters->add_jsonb(query->json);
 	const std::string rows = first_by_key_sql(table, json, std::to_string(is_page ? kPartPoints + 1 : INT64_MAX / 2),
 											  target.from ? parameters->add_point_id(*target.from) : "");
-	return fmt::format("ARRAY(SELECT id FROM {} WHERE ctid = ANY ((SELECT {})::tid[]))", name, rows);
+	return "(SELECT " + rows + ")::tid[]";
 }
 
-/* An array with the ids of all matches, and perhaps of other points. It removes a conjunct that the array settles. */
-std::optional<std::string> candidate_ids_sql(const UpdateTarget &target, Filter *conjuncts, Parameters *parameters)
+/* A cheap condition for all of the points, and perhaps for others. It removes a conjunct that it settles. */
+std::optional<std::string> candidates_sql(const UpdateTarget &target, Filter *conjuncts, const std::string &also,
+										  Parameters *parameters)
 {
 	const auto by_id = std::ranges::find_if(
 		conjuncts->must, [](const Condition &one) { return std::holds_alternative<model::HasIdCondition>(one); });
-	if (by_id == conjuncts->must.end())
-		return listed_ids_sql(target, *conjuncts, parameters);
-	std::string ids = parameters->add_point_ids(std::get<model::HasIdCondition>(*by_id).ids);
-	conjuncts->must.erase(by_id);
-	return ids;
+	if (by_id != conjuncts->must.end()) {
+		const std::string ids = parameters->add_point_ids(std::get<model::HasIdCondition>(*by_id).ids);
+		conjuncts->must.erase(by_id);
+		return has_id_in(also.empty() ? ids : fmt::format("array_cat({}, {})", ids, also));
+	}
+	std::optional<std::string> rows = listed_rows_sql(target, *conjuncts, parameters);
+	if (!rows)
+		return std::nullopt;
+	if (!also.empty())
+		rows = fmt::format("array_cat({}, ARRAY(SELECT ctid FROM {} AS t WHERE {}))", *rows, target.table,
+						   has_id_in(also));
+	return "t.ctid = ANY (" + *rows + ")";
 }
 
 } /* namespace */
@@ -108,17 +123,14 @@ std::string selection_sql(const UpdateTarget &target, const FilteredPoints &poin
 {
 	Filter conjuncts;
 	add_conjuncts(points.filter, &conjuncts);
-	std::optional<std::string> ids = candidate_ids_sql(target, &conjuncts, parameters);
-	std::string test = filter_sql(ids ? conjuncts : points.filter, target.schema, parameters);
-	if (!points.also.empty()) {
-		const std::string named = parameters->add_point_ids(points.also);
-		test = fmt::format("({} OR {})", has_id_in(named), test);
-		if (ids)
-			ids = fmt::format("array_cat({}, {})", *ids, named);
-	}
-	if (!ids && further.empty())
+	const std::string also = points.also.empty() ? "" : parameters->add_point_ids(points.also);
+	const std::optional<std::string> candidates = candidates_sql(target, &conjuncts, also, parameters);
+	std::string test = filter_sql(candidates ? conjuncts : points.filter, target.schema, parameters);
+	if (!also.empty())
+		test = fmt::format("({} OR {})", has_id_in(also), test);
+	if (!candidates && further.empty())
 		return test;
-	return fmt::format("{} AND CASE WHEN {} THEN {} END", ids ? has_id_in(*ids) : test, test,
+	return fmt::format("{} AND CASE WHEN {} THEN {} END", candidates.value_or(test), test,
 					   further.empty() ? "true" : further);
 }
 

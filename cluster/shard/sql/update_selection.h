@@ -3,7 +3,7 @@
  *
  * A generic plan cannot know which condition keeps few rows, and may read the whole index of another. So updates find
  * their points as scrolls do, by the functions that read payload indexes (src/payload/read). The statement then gets
- * each point by its id, and tests the filter on the row that it changes. That row may be newer, after a lock wait.
+ * each row by its place, and may miss one that another transaction changes. shard/held_points.h prevents that.
  */
 #pragma once
 

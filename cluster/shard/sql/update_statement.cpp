@@ -8,8 +8,10 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 
 #include "postgres/own_names.h"
+#include "postgres/transaction.h"
 #include "shard/sql/point_rows.h"
 #include "shard/sql/row_versions.h"
 #include "shard/sql/shard_row.h"
@@ -31,6 +33,19 @@ namespace {
 constexpr size_t kChunk = 32;
 
 constexpr size_t kPartBytes = size_t{16} << 20; /* of payloads, as they are stored */
+
+/* Putting its text together is a notable part of a small update. So each thread keeps the last texts of each caller.
+ * `key` has all that `write` depends on, and `write` adds no parameter. The result is valid until the next call. */
+template <class Key, class Write> const std::string &kept_text(Key key, const Write &write)
+{
+	constexpr size_t kMostTexts = 16;
+	thread_local std::map<Key, std::string> texts;
+	if (const auto known = texts.find(key); known != texts.end())
+		return known->second;
+	if (texts.size() == kMostTexts)
+		texts.clear();
+	return texts.emplace(std::move(key), write()).first->second;
+}
 
 template <class T> std::string ids_sql(const std::vector<const T *> &points, Parameters *parameters)
 {
@@ -121,10 +136,10 @@ UpsertedRows upserted_rows(const ShardSchema &schema, const std::vector<const Po
 }
 
 /* Unchanged points are left out before the INSERT. ON CONFLICT would lock their rows, and so write their pages. */
-std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &upsert, Parameters *parameters)
+std::string upsert_text(const UpdateTarget &target, const model::UpsertPoints &upsert, const UpsertedRows &upserted,
+						const std::string &version, Parameters *parameters)
 {
-	const auto [rows, vectors] = upserted_rows(target.schema, unique_by_id(upsert.points), parameters);
-	const std::string version = version_sql(target, parameters);
+	const auto &[rows, vectors] = upserted;
 	std::string columns = "id, version, payload", values = "u.id, " + version + ", coalesce(u.payload, '{}')";
 	NewValues next;
 	next.add_payload("coalesce(u.payload, '{}')");
@@ -153,6 +168,21 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 	return insert + " WHERE (SELECT " + next.differ_sql() + " FROM " + target.table + " AS t WHERE " + has_same_id() +
 		   ") IS NOT FALSE ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " + condition +
 		   " RETURNING (t.xmax = 0)::int AS added";
+}
+
+std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &upsert, Parameters *parameters)
+{
+	const UpsertedRows rows = upserted_rows(target.schema, unique_by_id(upsert.points), parameters);
+	const std::string version = version_sql(target, parameters);
+	const auto write = [&] { return upsert_text(target, upsert, rows, version, parameters); };
+	if (upsert.mode != model::UpdateMode::kUpsert || upsert.update_filter || target.is_repeated)
+		return write();
+	std::string key = target.table + rows.from + version;
+	for (size_t i = 0; i < rows.vectors.size(); i++)
+		key.append(target.schema.vectors[i].column)
+			.append(column_type(target.schema.vectors[i]))
+			.append(rows.vectors[i]);
+	return kept_text(std::move(key), write);
 }
 
 /* Visits an operation, and fills in `out`. */
@@ -400,6 +430,11 @@ UpdateStatement update_statement(const UpdateTarget &target, const model::Update
 	return statement;
 }
 
+std::string begin_update_sql()
+{
+	return fmt::format("{}SET LOCAL lock_timeout = '100ms'; {}", postgres::kBeginBlock, kPreferIndexes);
+}
+
 std::string take_sql_writes_sql(uint64_t collection, uint32_t shard)
 {
 	return fmt::format("DELETE FROM {}.sql_writes WHERE collection = {} AND shard = {} RETURNING added", kStorageSchema,
@@ -419,14 +454,18 @@ std::string recorded_change_sql(const std::string &change, uint64_t collection, 
 {
 	const char *added = rows == ChangedRows::kAny ? "sum(added)" : "added"; /* an aggregate is slow to start */
 	const std::string number = parameters->add_integer(static_cast<int64_t>(operation));
-	return fmt::format(
-		"WITH changed AS ({}) UPDATE {}.shards SET {},"
-		" points = points + coalesce((SELECT {} FROM changed), 0)"
-		" + CASE WHEN operation > {} THEN qdrant_storage.fail('{}', 'an outdated write was refused')::int ELSE 0 END"
-		" WHERE {} AND set_config('lock_timeout', '100ms', true) <> ''"
-		" RETURNING greatest(points, 0)",
-		change, kStorageSchema, assign_operation(number), added, number, kOutdatedOperation,
-		in_last_lap(fmt::format("collection = {} AND shard = {}", collection, shard)));
+	const auto write = [&] {
+		return fmt::format(") UPDATE {}.shards SET {},"
+						   " points = points + coalesce((SELECT {} FROM changed), 0)"
+						   " + CASE WHEN operation > {} THEN qdrant_storage.fail('{}', 'an outdated write was "
+						   "refused')::int ELSE 0 END"
+						   " WHERE {} AND set_config('lock_timeout', '100ms', true) <> ''"
+						   " RETURNING greatest(points, 0)",
+						   kStorageSchema, assign_operation(number), added, number, kOutdatedOperation,
+						   in_last_lap(fmt::format("collection = {} AND shard = {}", collection, shard)));
+	};
+	const std::string &record = kept_text(std::tuple(collection, shard, parameters->size(), rows), write);
+	return "WITH changed AS (" + change + record;
 }
 
 } /* namespace vecext::shard */

@@ -27,6 +27,8 @@ struct UpdateTarget {
 
 	/* The table may have this operation's effect already. Only rows of lower versions change, and none is added. */
 	bool is_repeated = false;
+
+	uint64_t points = UINT64_MAX; /* about how many the table has, if that is known */
 };
 
 enum class ChangedRows : uint8_t { kAny, kAtMostOne };
@@ -54,6 +56,9 @@ UpdateStatement update_statement(const UpdateTarget &target, const model::Update
 /* The first statement of an update's transaction. Plans are cached, and one that was made for a short table would
  * go on reading all of a long one. */
 inline constexpr char kPreferIndexes[] = "SELECT set_config('enable_seqscan', 'off', true)";
+
+/* Begins a transaction with kPreferIndexes. It awaits locks only for a moment, as postgres::retry_on_lock() needs it. */
+std::string begin_update_sql();
 
 /* A change that deletes the notes of what SQL has written, and returns the points that they added. */
 std::string take_sql_writes_sql(uint64_t collection, uint32_t shard);

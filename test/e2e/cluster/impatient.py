@@ -12,7 +12,7 @@ import random
 import socket
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 
 import grpc
 import psycopg
@@ -38,8 +38,8 @@ def points(ids, payload):
 class Client:
     """`possible` has the states that each point may have: None, or the set of its payload's keys."""
 
-    def __init__(self, node, seed):
-        self.node, self.draw = node, random.Random(seed)
+    def __init__(self, node, seed, names=("impatient", "impatient_alias")):
+        self.node, self.draw, self.names, self.queries = node, random.Random(seed), names, ["", "?timeout=1"]
         self.possible, self.history, self.abandoned = {}, [], 0
         self.patience = self.draw.choice([0.05, 0.15, 0.4])
 
@@ -78,7 +78,11 @@ class Client:
         if kind == "grpc":
             vectors, payload = pb.Vectors(vector=pb.Vector(data=[1] * DIMENSIONS)), {token: pb.Value(integer_value=1)}
             given = [pb.PointStruct(id=pb.PointId(num=i), vectors=vectors, payload=payload) for i in ids]
-            pb.PointsStub(self.channel).Upsert(pb.UpsertPoints(collection_name="impatient", points=given), seconds)
+            pb.PointsStub(self.channel).Upsert(pb.UpsertPoints(collection_name=self.names[0], points=given), seconds)
+            return True
+        if kind == "sql":
+            rows = f"SELECT unnest(ARRAY{ids}), jsonb_build_object('{token}', 1)"
+            self.node.psql(f"INSERT INTO public.{self.names[0]} (id, payload) {rows}")
             return True
         upsert = points(ids, {token: 1})
         method, route, body = {
@@ -88,13 +92,14 @@ class Client:
             "filter": ("POST", "/payload", {"payload": {token: 1}, "filter": {"must": {"has_id": ids}}}),
             "payload": ("POST", "/payload", {"payload": {token: 1}, "points": ids}),
         }[kind]
-        path = f"{self.draw.choice([PATH, PATH + '_alias'])}/points{route}{self.draw.choice(['', '?timeout=1'])}"
+        path = f"/collections/{self.draw.choice(self.names)}/points{route}{self.draw.choice(self.queries)}"
         answer = self.node.request(method, path, body, seconds=seconds)
         assert answer.status in (200, 408, 500, 503), answer
         return answer.status == 200
 
     def check(self):
-        found = self.node.post(f"{PATH}/points?consistency=all", {"ids": list(self.possible), "with_payload": True})
+        path = f"/collections/{self.names[0]}/points?consistency=all"
+        found = self.node.post(path, {"ids": list(self.possible), "with_payload": True})
         stored = {point["id"]: frozenset(point["payload"]) for point in found}
         for i, possible in self.possible.items():
             updates = [update for update in self.history if i in update[2]]
@@ -166,9 +171,7 @@ def play(nodes, seed, settle):
     return clients
 
 
-def play_seeds(nodes, settle):
-    """Clients are checked at the end, so that a late update has had its time."""
-    played = {seed: play(nodes, seed, settle) for seed in range(FIRST_SEED, FIRST_SEED + SEEDS)}
+def check_clients(played):
     failures = {}
     for seed, clients in played.items():
         try:
@@ -176,7 +179,13 @@ def play_seeds(nodes, settle):
                 client.check()
         except AssertionError as error:
             failures[seed] = str(error)
-    assert not failures, f"{len(failures)} of {SEEDS} seeds fail: {failures}"
+    assert not failures, f"{len(failures)} of {len(played)} seeds fail: {failures}"
+
+
+def play_seeds(nodes, settle):
+    """Clients are checked at the end, so that a late update has had its time."""
+    played = {seed: play(nodes, seed, settle) for seed in range(FIRST_SEED, FIRST_SEED + SEEDS)}
+    check_clients(played)
     assert sum(client.abandoned for clients in played.values() for client in clients) >= SEEDS
 
 
@@ -260,6 +269,85 @@ def test_a_stalled_update_ends_by_its_timeout_and_cannot_commit_after_the_next(s
 
 def test_impatient_clients_of_a_node(single):
     play_seeds([single], lambda: None)
+
+
+# A backend that was frozen misses its cancel too. Unlike a signal, a trigger can stop it at a chosen step.
+GATE = """CREATE TABLE gate AS SELECT false AS stops_newcomers; CREATE TABLE bar AS SELECT;
+CREATE FUNCTION wait_at_gate() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET lock_timeout = 0 AS $$
+DECLARE
+    is_stopped boolean := (TABLE public.gate);
+BEGIN
+    WHILE is_stopped LOOP
+        BEGIN
+            LOCK public.bar IN SHARE MODE;
+            is_stopped := false;
+        EXCEPTION WHEN query_canceled THEN
+        END;
+    END LOOP;
+    RETURN NULL;
+END $$"""
+STOPS = (
+    "TRIGGER stop BEFORE INSERT OR UPDATE OR DELETE ON {}",
+    "CONSTRAINT TRIGGER stop AFTER INSERT OR UPDATE OR DELETE ON {} INITIALLY DEFERRED FOR EACH ROW",
+)
+
+
+def gated_collection(node, name, stop):
+    if name.startswith("attached"):
+        node.psql(f"""CREATE TABLE {name} (id bigint PRIMARY KEY, payload jsonb, v vector({DIMENSIONS}));
+            GRANT ALL ON {name} TO qdrant_api;
+            SELECT qdrant_admin.attach_table('{name}', payload_column => 'payload', distances => '{{"v": "Dot"}}')""")
+        names = [name]
+    else:
+        node.put(f"/collections/{name}", CONFIG)
+        node.psql(f"IMPORT FOREIGN SCHEMA qdrant LIMIT TO ({name}) FROM SERVER vecextd INTO public")
+        query = f"SELECT 'qdrant_storage.' || table_name FROM qdrant_storage.collection_sizes WHERE name = '{name}'"
+        names = node.psql(query).split()
+    node.psql(";".join(f"CREATE {stop.format(table)} EXECUTE FUNCTION wait_at_gate()" for table in names))
+
+
+def overtake_stopped_updates(node, clients):
+    """Each client abandons an update at the gate. The gate opens once its next one has had time to pass."""
+    ids = [next(IDS) for _ in range(6)]
+
+    def abandon(client):
+        client.queries = ["?timeout=1"]
+        assert not client.update(client.draw.choice(["upsert", "upsert", "delete", "filter"]), ids, 60)
+
+    def go_on(client):
+        client.queries = [""]
+        kinds = ["upsert", "delete", "delete"] if client.names[0].startswith("attached") else ["sql", "sql", "delete"]
+        assert client.update(client.draw.choice(kinds), ids, 60)
+
+    for client in clients:
+        client.possible, client.queries = {i: {None} for i in ids}, [""]
+        assert client.update("upsert", ids[:3] if client.names[0].startswith("attached") else ids, 60)
+    with ThreadPoolExecutor(len(clients)) as pool, psycopg.connect(node.conninfo) as holder:
+        holder.execute("LOCK bar")
+        node.psql("UPDATE gate SET stops_newcomers = true")
+        list(pool.map(abandon, clients))
+        node.psql("UPDATE gate SET stops_newcomers = false")
+        later = [pool.submit(go_on, client) for client in clients]
+        wait(later, 0.4)  # the count of SQL's writes would shut out the stopped ones within a second
+    for update in later:
+        update.result()
+    wait_until(lambda: not node.psql("SELECT 1 FROM pg_locks WHERE relation = 'bar'::regclass"), "the stopped updates")
+
+
+def test_a_backend_that_misses_its_cancel_cannot_undo_a_later_write(cluster):
+    node = cluster.single({"postgres.pool_size": 16}).start()
+    node.psql(GATE)
+    stops = {f"{kind}{i}": STOPS[i % 2] for kind in ("attached", "own") for i in range(4)}
+    for name, stop in stops.items():
+        gated_collection(node, name, stop)
+    wait_until(lambda: len(node.get("/collections")["collections"]) == len(stops), "the attached tables")
+    played = {}
+    for seed in range(FIRST_SEED, FIRST_SEED + SEEDS, 7):
+        clients = {f"{seed} {name}": Client(node, f"{seed} {name}", [name]) for name in stops}
+        overtake_stopped_updates(node, clients.values())
+        played |= {key: [client] for key, client in clients.items()}
+    check_clients(played)
+    node.stop()
 
 
 def test_leaders_share_commits_and_a_bad_update_fails_alone(replicated):

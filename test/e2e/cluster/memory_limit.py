@@ -274,3 +274,15 @@ def test_peers(cluster):
     marked = {"filter": {"must": {"key": "mark", "match": {"value": 1}}}}
     same([peer.post("/collections/small/points/count", marked)["count"] for peer in peers], [1900] * 2)
     random_shapes(peers, 4)
+
+
+@pytest.mark.long
+def test_replicas_take_turns_with_the_updates_of_all_peers(cluster):
+    first = limited(cluster.peer())
+    peers = [first, *(limited(cluster.peer(bootstrap=first)) for _ in range(3))]
+    wait_for_agreement(peers)
+    point = f'"vector":{{}},"payload":{{"a":{repeated("1", 2 * MB)}}}'
+    for peer in peers:
+        first.put(f"/collections/{peer}?timeout=60", {"vectors": {}, "shard_number": 1, "replication_factor": 4})
+    requests = [upsert(point.replace('"a"', f'"a{turn}"'), 1, peer.name) for turn in range(2) for peer in peers]
+    all_succeed(within_limit(peers, "a long list through each peer", requests))

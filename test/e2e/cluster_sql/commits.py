@@ -6,6 +6,7 @@ SEED names the first seed of the random case, and SEEDS their number.
 import contextlib
 import os
 import random
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
@@ -92,10 +93,14 @@ def mark_by_api(server, draw, tokens):
         yield (bank, point), token, 0
 
 
-def test_random_transactions_are_whole_and_lose_nothing(servers):
+@pytest.fixture(scope="module")
+def seeds():
     first = int(os.environ.get("SEED", "1"))
-    count = int(os.environ.get("SEEDS", "20" if in_long_run("more seeds") else "2"))
-    for seed in range(first, first + count):
+    return range(first, first + int(os.environ.get("SEEDS", "20" if in_long_run("more seeds") else "2")))
+
+
+def test_random_transactions_are_whole_and_lose_nothing(servers, seeds):
+    for seed in seeds:
         open_accounts(servers[0])
         clients = [
             client(servers[i % len(servers)], random.Random(f"{seed} {i}"), [f"t{i}_{turn}" for turn in range(15)])
@@ -108,6 +113,59 @@ def test_random_transactions_are_whole_and_lose_nothing(servers):
             wanted = {token: amount for account, token, amount in bookings if account == (bank, point)}
             stored = servers[-1].get(f"/collections/{bank}/points/{point}")["payload"]
             same(stored, wanted | {"n": sum(wanted.values())}, f"seed {seed}, point {point} of {bank}")
+
+
+def rewrite_points(sql, draw, stop):
+    """Updates points to what they are, or deletes them and inserts them again."""
+    while not stop.is_set():
+        table, point = f"{draw.choice(('qdrant', *SCHEMAS))}.east", draw.randrange(6)
+        try:
+            sql("BEGIN")
+            if draw.random() < 0.3:
+                sql(f"UPDATE {table} SET payload = payload WHERE id = {point}")
+            else:
+                for (payload,) in sql(f"DELETE FROM {table} WHERE id = {point} RETURNING payload"):
+                    sql(f"INSERT INTO {table} (id, payload) VALUES ({point}, %s)", Jsonb(payload))
+            stop.wait(draw.random() / 50)
+            sql("COMMIT")
+        except psycopg.errors.SerializationFailure:
+            sql("ROLLBACK")
+
+
+def api_steps(draw):
+    """Yields operations on all accounts of a bank, each with the payload that it leaves."""
+    ids, zero, low = list(range(6)), {"key": "n", "match": {"value": 0}}, {"key": "n", "range": {"lt": 1}}
+    selections = [{"points": ids}] + [
+        {"filter": {"must": must}} for must in ([], [{"has_id": ids}], [zero], [zero, low])
+    ]
+    for turn in range(3):
+        payload = {"n": 0, "turn": turn}
+        points = [{"id": i, "vector": {}, "payload": payload} for i in ids]
+        changes = [
+            {kind: {"payload": payload} | draw.choice(selections)} for kind in ("set_payload", "overwrite_payload")
+        ]
+        yield draw.choice([*changes, {"upsert": {"points": points, "update_mode": "update_only"}}]), payload
+    yield {"delete": draw.choice(selections)}, None
+
+
+def test_random_updates_reach_the_points_that_transactions_keep_rewriting(servers, pair, seeds):
+    path = "/collections/east"
+    servers[0].put(f"{path}/index?wait=true", {"field_name": "n", "field_schema": "integer"})
+    for seed in seeds:
+        open_accounts(servers[0])
+        stop = threading.Event()
+        with ThreadPoolExecutor() as pool, contextlib.ExitStack() as ending:
+            ending.callback(stop.set)
+            writers = [
+                pool.submit(rewrite_points, sql, random.Random(f"{seed} {i}"), stop) for i, sql in enumerate(pair)
+            ]
+            for operation, payload in api_steps(random.Random(seed)):
+                servers[0].post(f"{path}/points/batch?wait=true", {"operations": [operation]})
+                stored = [point["payload"] for point in servers[0].post(f"{path}/points/scroll", {})["points"]]
+                same(stored, [payload] * 6 if payload else [], f"seed {seed}, {operation}")
+        for writer in writers:
+            writer.result()
+    servers[0].delete(f"{path}/index/n?wait=true")
 
 
 def test_a_version_never_repeats(servers, pair):
