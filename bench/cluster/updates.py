@@ -186,7 +186,7 @@ def measure_filter(sides: Sequence[Side]) -> None:
         for name, schema in {"tenant": {"type": "keyword", "is_tenant": True}, "ts": "integer"}.items():
             side.leader.put(f"{PATH}/index?wait=true", {"field_name": name, "field_schema": schema})
         side.sql("VACUUM ANALYZE")
-    for side, (alone, with_range) in medians(sides, TURNS, turn).items():
+    for side, (alone, with_range) in medians(sides, 5 * TURNS, turn).items():
         side.record("update by tenant, CPU", alone, "ms")
         side.record("update by tenant and range : by tenant", with_range / alone)
 
@@ -211,12 +211,34 @@ def measure_unchanged(sides: Sequence[Side]) -> None:
         side.record("unchanged points, WAL : first load", wal_of_load(side) / first)
 
 
+def measure_reads(sides: Sequence[Side]) -> None:
+    """The collection is small, so the cost of passing rows on is not hidden by that of finding them."""
+    points = [{"id": i, "vector": vector(DIMENSIONS), "payload": {"n": i}} for i in range(1000)]
+    reads = {
+        "a search for 10": request("POST", "points/query", {"query": points[0]["vector"], "with_payload": True}),
+        "a retrieval of 100": request("POST", "points", {"ids": list(range(100))}),
+        "a scroll of 100 with vectors": request("POST", "points/scroll", {"limit": 100, "with_vector": True}),
+        "a scroll of 1,000": request("POST", "points/scroll", {"limit": 1000}),
+    }
+
+    def turn(side: Side) -> list[float]:
+        return [side.cpu_of([read] * 30) for read in reads.values()]
+
+    for side in sides:
+        side.leader.put(f"{PATH}/points?wait=true", {"points": points})
+        side.sql("VACUUM ANALYZE")
+    for side, figures in medians(sides, 3 * TURNS, turn).items():
+        for name, cpu in zip(reads, figures, strict=True):
+            side.record(f"CPU for {name}", cpu, "ms")
+
+
 PARTS = {
     "rate": measure_rate,
     "cpu": measure_cpu,
     "filter": measure_filter,
     "unchanged": measure_unchanged,
     "snapshot": measure_snapshot,
+    "reads": measure_reads,
 }
 
 
