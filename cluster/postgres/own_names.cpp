@@ -56,6 +56,19 @@ void publish_names(OwnNames names)
 	known_names = same == all.end() ? &all.emplace_back(std::move(names)) : &*same;
 }
 
+/* With one allocation, because each statement names several objects. */
+std::string joined_text(std::initializer_list<std::string_view> parts)
+{
+	size_t size = 0;
+	for (const std::string_view part : parts)
+		size += part.size();
+	std::string text(size, ' ');
+	auto end = text.begin();
+	for (const std::string_view part : parts)
+		end = std::ranges::copy(part, end).out;
+	return text;
+}
+
 bool is_parameter_of(std::string_view argument, std::string_view type)
 {
 	const size_t end = argument.find_first_not_of("0123456789", 1);
@@ -84,17 +97,18 @@ std::string own_schema()
 
 bool is_own_type(std::string_view type)
 {
-	return std::ranges::count(kTypesOfExtension, type.substr(0, type.find_first_of("(["))) > 0;
+	const std::string_view name(type.begin(), std::ranges::find_if(type, [](char c) { return c == '(' || c == '['; }));
+	return std::ranges::count(kTypesOfExtension, name) > 0;
 }
 
 std::string type_sql(std::string_view type)
 {
-	return is_own_type(type) ? own_schema().append(".").append(type) : std::string(type);
+	return is_own_type(type) ? joined_text({own_schema(), ".", type}) : std::string(type);
 }
 
 std::string own_operator(std::string_view name)
 {
-	return fmt::format(" OPERATOR({}.{}) ", own_schema(), name);
+	return joined_text({" OPERATOR(", own_schema(), ".", name, ") "});
 }
 
 bool has_own(std::string_view signature)
