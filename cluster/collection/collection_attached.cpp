@@ -10,6 +10,7 @@
 #include "model/stored_json.h"
 #include "postgres/disk_room.h"
 #include "postgres/nul_escape.h"
+#include "postgres/wanted_while.h"
 #include "shard/attached/table.h"
 #include "shard/attached/update.h"
 
@@ -38,9 +39,13 @@ model::ErrorKind kind_on_attached_table(const postgres::SqlError &error)
 
 } /* namespace */
 
+/* The lock's holder may be waiting for a frozen PostgreSQL. */
 void Collection::remap()
 {
-	const std::lock_guard lock(changing_);
+	std::unique_lock lock(changing_, std::defer_lock);
+	while (!lock.try_lock_for(std::chrono::milliseconds(100)))
+		if (postgres::WantedWhile::has_ended())
+			throw postgres::Unwanted();
 	load_mapping();
 }
 
@@ -85,11 +90,9 @@ bool Collection::edit_attachment(const CollectionEdit &edit)
 	return true;
 }
 
-/* A mapping of a second ago would put the value of a new column into the payload column, where that column hides it. */
 shard::UpdateOutcome Collection::update_attached(const model::UpdateOperation &operation, model::Deadline until)
 {
 	const postgres::RoomClaim room(state()->stored.number, growth_of(operation));
-	remap();
 	return with_tables([&](const State &now) {
 		model::UpdateOperation fitted = operation;
 		prepare(now, &fitted);

@@ -12,6 +12,7 @@
 #include "collection/query/shard_calls.h"
 #include "model/error.h"
 #include "postgres/disk_room.h"
+#include "postgres/wanted_while.h"
 #include "shard/attached/write_filter.h"
 #include "shard/local_shard.h"
 #include "shard/sql/vector_sql.h"
@@ -82,10 +83,21 @@ uint64_t last_operation(const std::vector<shard::UpdateOutcome> &outcomes, const
 	return last;
 }
 
+/* A mapping of a second ago would put the value of a new column into the payload column, where that column hides it. */
+void remap_in_time(Collection &target, model::Deadline until)
+{
+	const postgres::WantedWhile wanted([&] { return !until.is_over(); });
+	try {
+		target.remap();
+	} catch (const postgres::Unwanted &) {
+		throw model::Error(model::ErrorKind::kTimeout, "the update timed out, waiting for PostgreSQL");
+	}
+}
+
 /* So that a refused filter does not leave a batch half done. */
 void check_attached_batch(Collection &target, const std::vector<UpdateOperation> &operations, model::Deadline until)
 {
-	target.remap();
+	remap_in_time(target, until);
 	target.with_tables([&](const State &now) {
 		for (const UpdateOperation &operation : operations)
 			shard::check_write_filter(*target.context().pool, now.schema, operation, until);
@@ -216,8 +228,10 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 															const model::UpdateParams &params)
 {
 	const auto until = params.begin_until();
-	if (state.stored.attached)
+	if (state.stored.attached) {
+		remap_in_time(*this, until);
 		return {update_attached(operation, until)};
+	}
 	tracing::Wait wait("change of the collection");
 	const auto columns = hold_columns(until);
 	wait.end();

@@ -292,11 +292,15 @@ STOPS = (
 )
 
 
+def attach(node, name):
+    node.psql(f"""CREATE TABLE {name} (id bigint PRIMARY KEY, payload jsonb, v vector({DIMENSIONS}));
+        GRANT ALL ON {name} TO qdrant_api;
+        SELECT qdrant_admin.attach_table('{name}', payload_column => 'payload', distances => '{{"v": "Dot"}}')""")
+
+
 def gated_collection(node, name, stop):
     if name.startswith("attached"):
-        node.psql(f"""CREATE TABLE {name} (id bigint PRIMARY KEY, payload jsonb, v vector({DIMENSIONS}));
-            GRANT ALL ON {name} TO qdrant_api;
-            SELECT qdrant_admin.attach_table('{name}', payload_column => 'payload', distances => '{{"v": "Dot"}}')""")
+        attach(node, name)
         names = [name]
     else:
         node.put(f"/collections/{name}", CONFIG)
@@ -348,6 +352,16 @@ def test_a_backend_that_misses_its_cancel_cannot_undo_a_later_write(cluster):
         played |= {key: [client] for key, client in clients.items()}
     check_clients(played)
     node.stop()
+
+
+def test_an_update_of_an_attached_table_ends_by_its_timeout_while_postgresql_is_frozen(single):
+    attach(single, "cold")
+    wait_until(lambda: single.get("/collections/cold/exists")["exists"], "the attached table")
+    client = Client(single, FIRST_SEED, ["cold"])
+    client.queries = ["?timeout=1"]
+    with frozen_postgresql(single), ThreadPoolExecutor() as pool:
+        answers = pool.map(lambda kind: client.send(kind, [next(IDS)], "t", 20), ["upsert", "batch", "delete"])
+        same(list(answers), [False] * 3)
 
 
 def test_leaders_share_commits_and_a_bad_update_fails_alone(replicated):
