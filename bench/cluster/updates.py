@@ -4,7 +4,7 @@ VECEXTD_BEFORE names an older vecextd, which takes turns with this one. ONLY sel
 expression on names such as "rate, one node". N is the number of upserts under the snapshot, and scales the other sizes.
 
 Updates wait for their commit, with fsync on. They go to the shard's leader. The CPU time is that of all processes of
-all nodes. The collections have no vector index, because its merges would run during the other side's turn.
+all nodes. That includes merges of the vector index, which a collection has even with `indexing_threshold` 0.
 """
 
 import contextlib
@@ -147,6 +147,8 @@ def measure_cpu(sides: Sequence[Side]) -> None:
 
 def measure_snapshot(sides: Sequence[Side]) -> None:
     def cpu(side: Side) -> float:
+        """A merge that lags behind the load would be counted too."""
+        side.sql("SELECT hnsw_merge(c.oid) FROM pg_class c JOIN pg_am a ON a.oid = relam WHERE amname = 'hnsw'")
         return medians([side], ROUNDS, lambda side: [side.upsert_cpu()])[side][0]
 
     def fill(side: Side) -> int:
