@@ -36,7 +36,7 @@ for name in coded compact sparse; do
 		CREATE INDEX ON items (note);
 		DELETE FROM items WHERE id % 7 = 0; UPDATE items SET note = note + 1 WHERE id % 11 = 0"
 	sql "VACUUM ANALYZE items"
-	hnsw_clean "$name"
+	hnsw_churned "$name" # that VACUUM ends by merging two thirds of the rows
 	same_nearest "SET vecext.filter_strategy = lazy" "graph, filter evaluated on rows met"
 	same_nearest "SET vecext.filter_strategy = steered" "graph, steered by bitmap"
 	same_nearest "SET vecext.filter_strategy = exact" "exact over bitmap"
