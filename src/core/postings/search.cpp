@@ -100,8 +100,8 @@ private:
 	/* The bounds of texts are tight, and a small batch has a cutoff that spares more work. */
 	static constexpr double kSpareTexts = 8;
 	static constexpr double kBatchGrowth = 16;
-	/* Beyond this many hits, it is cheaper to read the row map in order during the pass. */
-	static constexpr double kMostUnfilteredHits = 32'768;
+	/* Beyond this many hits, or one in so many postings, it is cheaper to read the row map in order during the pass. */
+	static constexpr double kMostUnfilteredHits = 32'768, kPostingsPerHit = 16;
 	static constexpr size_t kCacheLine = 64;
 
 	void enter(Phase phase)
@@ -159,7 +159,8 @@ private:
 		const double needed = 1.5 * static_cast<double>(options_.wanted) + 12;
 		const bool has_filter = options_.accept != nullptr;
 		const double hits = has_filter ? needed / std::min(1.0, std::max(1e-9, options_.accepted_share)) : needed;
-		if (taken_ == 0 && hits <= kMostUnfilteredHits)
+		if (taken_ == 0 &&
+			hits <= std::min(kMostUnfilteredHits, needed + static_cast<double>(postings_) / kPostingsPerHit))
 			return {batch_size(std::max(std::min(needed, 4 * kSpareHits), hits / 8)), batch_size(hits), nullptr};
 		const uint32_t size = batch_size(needed + kBatchGrowth * static_cast<double>(has_filter ? returned_ : taken_));
 		return {size, size, has_filter ? &rows_ : nullptr};
