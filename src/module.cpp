@@ -52,6 +52,7 @@ extern "C" {
 #include "search/plan/no_sort.h"
 #include "search/plan/one_row_joins.h"
 #include "search/plan/range_estimate.h"
+#include "search/plan/range_switch_path.h"
 #include "search/plan/unfit_indexes.h"
 #include "search/plan/unread_distance.h"
 #include "search/plan/vector_path.h"
@@ -101,9 +102,16 @@ PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamLis
 {
 	const planner_hook_type plan = earlier_hooks.planner ? earlier_hooks.planner : standard_planner;
 	search::expose_named_queries(query);
-	search::allow_list_lookups(query);
+	PlannerGlobal inlined = {};
+	inlined.type = T_PlannerGlobal;
+	inlined.boundParams = parameters;
+	inlined.parallelModeOK = true;
+	search::allow_list_lookups(query, &inlined);
 	const Cost outer_risk = search::exchange_risk_of_bounds(0);
-	PlannedStmt *statement = plan(query, text, options, parameters);
+	PlannedStmt *statement =
+		plan(query, text, inlined.parallelModeOK ? options : options & ~CURSOR_OPT_PARALLEL_OK, parameters);
+	statement->invalItems = list_concat(statement->invalItems, inlined.invalItems);
+	statement->dependsOnRole |= inlined.dependsOnRole;
 	statement->planTree->total_cost += search::exchange_risk_of_bounds(outer_risk);
 	search::drop_unread_distances(statement);
 	return statement;
@@ -156,6 +164,8 @@ void on_upper_paths(PlannerInfo *root, UpperRelationKind stage, RelOptInfo *inpu
 	if (earlier_hooks.upper_paths)
 		earlier_hooks.upper_paths(root, stage, input, output, extra);
 	search::use_cutoff(root, stage, input, output);
+	if (stage == UPPERREL_ORDERED)
+		search::add_range_switch(root, input, output);
 	search::add_late_row_sorts(root, stage, output);
 }
 

@@ -132,7 +132,8 @@ def draw_hard_policy(rng: Random, case: Case, corpus: Corpus) -> None:
     if rng.random() < 0.5:
         case.shape_name, case.filters = "top", [*case.filters, "narrow"]
     else:
-        case.shape_name, case.rows_within_bound = "threshold", int(corpus.rows * rng.choice([0.1, 0.5, 0.9]))
+        case.shape_name = rng.choice(["threshold", "latest within"])
+        case.rows_within_bound = int(corpus.rows * rng.choice([0.1, 0.5, 0.9]))
 
 
 def draw_case(seed: int, number: int, corpus: Corpus) -> Case:

@@ -98,7 +98,7 @@ class Shape:
     weight: float
     template: str
     query: str = ":q"
-    ranks: Literal["chunks", "texts", "documents", "table"] = "chunks"
+    ranks: Literal["chunks", "texts", "documents", "table", "ids"] = "chunks"
     bound: Literal["upper", "lower"] | None = None
     is_exact: bool = False  # the manual promises the rows of a sort
     simpler: str | None = None  # the usual way to ask for the same rows
@@ -131,6 +131,12 @@ SHAPES = {
     "stored query": Shape(1, ALL + FIRST, QUESTION),
     "threshold": Shape(3, ALL + " AND 1 - {d} > 1 - :bound" + FIRST, bound="upper"),
     "all within": Shape(1, ALL + " AND {d} < :bound ORDER BY d", bound="upper"),
+    "latest within": Shape(
+        0.4,
+        "SELECT 0, c.id, -c.id::float8 FROM {rows} AND {d} < :bound ORDER BY c.id DESC LIMIT :k",
+        ranks="ids",
+        bound="upper",
+    ),
     "offset": Shape(1, ALL + FIRST + " OFFSET :skip"),
     "keyset": Shape(1, ALL + " AND ({d}, c.id) > (:bound, 0) ORDER BY d, c.id LIMIT :k", bound="lower"),
     "beyond": Shape(1, ALL + " AND {d} > :bound" + FIRST, bound="lower"),

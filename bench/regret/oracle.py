@@ -90,9 +90,11 @@ class Truth:
             scores = np.minimum.reduceat(scores, np.flatnonzero(np.diff(corpus.documents, prepend=-1)))
         elif shape.ranks == "table":
             scores = scores.min(keepdims=True)
+        elif shape.ranks == "ids":
+            scores = np.where(np.isfinite(scores), -np.arange(corpus.rows), np.inf)
         best = np.sort(scores[np.isfinite(scores)])[: self.wanted]
         end = self.case.values["bound"] if shape.bound == "upper" else np.inf
-        is_read = distances <= (best[-1] if len(best) == self.wanted else end)
+        is_read = distances <= (best[-1] if len(best) == self.wanted and shape.ranks != "ids" else end)
         self.scores[search], self.best[search], self.matches = scores, best, int(matches.sum())
         self.depth = max(self.depth, int(is_read.sum()))
         self.matches_read = max(self.matches_read, int((is_read & matches).sum()))

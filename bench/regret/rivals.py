@@ -49,6 +49,8 @@ def other_settings(case: Case, truth: Truth) -> Iterator[Rival]:
     walk, sort = truth.depth / ROWS_PER_MS, truth.matches / ROWS_PER_MS
     yield Rival("custom plan", custom)
     yield Rival("no sort", same.under("enable_sort = off", "jit = off"), 1)
+    if case.shape.ranks == "ids":
+        yield Rival("no search", custom.under("vecext.enable_filtered_scan = off"))
     strategies = {"exact": sort / 6, "table": 5 + sort}
     if not case.shape.is_exact or case.shape.ranks == "texts":
         strategies = {"steered": walk, "lazy": 2 * walk} | strategies

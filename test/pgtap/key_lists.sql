@@ -124,6 +124,15 @@ SELECT keeps_rows_of_in(keys, '^(?!.*= note.doc).*Vector Search') FROM unnest(AR
 ALTER POLICY mine ON note USING (:listed);
 SELECT doesnt_match(plan_of(statement, 2), '= note.doc', 'IN stays as it is in ' || statement)
 FROM unnest(ARRAY['SELECT id FROM note ORDER BY id LIMIT 10', 'SELECT id FROM note ORDER BY v <-> q()']) statement;
+CREATE FUNCTION near_notes(query vector) RETURNS SETOF int LANGUAGE sql STABLE AS 'SELECT id FROM note ORDER BY v <-> query LIMIT 10';
+SELECT is_right('SELECT * FROM near_notes(q())', 2, 'doc = note.doc', 'IN is looked up in an SQL function');
+PREPARE by_function AS SELECT * FROM near_notes(q());
+SELECT results_eq('by_function', nearest(), 'its plan has no policy for the owner');
+SELECT is(lines_of('EXECUTE by_function', 200), exact_lines_of(nearest(), 200), 'another role gets another plan');
+CREATE OR REPLACE FUNCTION near_notes(query vector) RETURNS SETOF int LANGUAGE sql STABLE AS 'SELECT 7';
+SELECT is(lines_of('EXECUTE by_function', 200), E'(7)\n', 'a changed function gets one too');
+ALTER POLICY mine ON note USING (true);
+SELECT is_right(replace(nearest('(owner = 7 OR ' || :'listed' || ')'), 'note', 'all_notes'), 2, 'doc = note.doc', 'IN is looked up around a view');
 ALTER POLICY mine ON note USING (NOT :listed);
 SELECT is(lines_of(nearest(), 2), '', 'NOT IN does not become NOT EXISTS');
 

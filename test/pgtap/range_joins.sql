@@ -27,6 +27,13 @@ BEGIN
 	plan := jsonb_path_query_first(plan, 'strict $.** ? (@.Index == "near")');
 	RETURN (CASE WHEN bitmap IS NULL THEN plan WHEN plan #>> '{Plans,0,Index Name}' = bitmap THEN plan #> '{Plans,0}' END -> counter)::numeric;
 END $$;
+CREATE FUNCTION pages_read(statement text) RETURNS int LANGUAGE plpgsql AS $$
+DECLARE
+	before bigint := (SELECT pg_stat_get_xact_blocks_fetched('spot'::regclass));
+BEGIN
+	PERFORM result(statement);
+	RETURN pg_stat_get_xact_blocks_fetched('spot'::regclass) - before;
+END $$;
 
 -- Each row has 100 others within the distance 2.
 CREATE FUNCTION test_method(method text) RETURNS SETOF text LANGUAGE plpgsql AS $$
@@ -66,6 +73,8 @@ BEGIN
 	RESET hnsw.debug_build_copy;
 	RETURN NEXT is(result(format(nearest, 30)), exact(format(nearest, 30)), method || ' is exact in a narrow one');
 
+	RETURN NEXT cmp_ok(pages_read(format('SELECT id FROM spot WHERE v <-> %L < 0.1 ORDER BY id DESC LIMIT 1', query)), '<', 300,
+		method || ' does not count on an early end of the other order');
 	PREPARE latest (vector, float8) AS SELECT id FROM spot WHERE v <-> $1 < $2 ORDER BY id DESC LIMIT 20;
 	PREPARE picked (vector, float8) AS SELECT id FROM spot JOIN pick USING (id) WHERE v <-> $1 < $2;
 	RETURN QUERY SELECT is(count(work(format('EXECUTE %s (%L, 20)', name, query), 'Searches')), 0::bigint,
@@ -87,6 +96,22 @@ BEGIN
 	ALTER POLICY seen ON spot USING (1 / (id <= 3000)::int <> 0);
 	SET ROLE spot_reader;
 	RETURN NEXT lives_ok(format('EXPLAIN ' || latest, query, 20), method || ' samples no policy that can fail');
+	RESET ROLE;
+	-- The planner may not sample this policy, so the statement chooses its plan while it runs.
+	ALTER POLICY seen ON spot USING (tenant IN (SELECT generate_series(1, 400)));
+	SET ROLE spot_reader;
+	RETURN QUERY SELECT unnest(ARRAY[
+		is(result(statement), exact(statement), format('%s has the rows within %s of: %s', method, bound, form)),
+		cmp_ok(pages_read(statement), '<', 900, format('%s reads few pages within %s of: %s', method, bound, form))])
+	FROM unnest(ARRAY[0.1, 2, tenth, half, 20]) bound, unnest(ARRAY[
+		latest,
+		latest || ' OFFSET 3',
+		'SELECT id FROM spot WHERE v <-> %L < %s AND tenant = ANY (ARRAY(SELECT generate_series(1, 300))) ORDER BY id LIMIT 5',
+		'SELECT a.id FROM spot a JOIN spot b ON b.id = a.topic WHERE a.v <-> %L < %s ORDER BY a.id LIMIT 5']) form,
+		format(form, query, bound) statement;
+	RETURN NEXT is(result(statement), exact(statement), method || ' changes its plan between outer rows')
+	FROM format('SELECT n, id FROM unnest(ARRAY[0.1, 0.1, 2, 20, 0.1]) WITH ORDINALITY b (r, n), LATERAL (%s) s',
+		format(latest, query, 'r')) statement;
 	RESET ROLE;
 	ALTER POLICY seen ON spot USING (tenant > coalesce(current_setting('app.least', true)::int, 150));
 	DROP INDEX near;

@@ -24,9 +24,10 @@ struct ImaginedSearch final : Probes {
 	double rows = 100000;
 	double members = -1; /* negative: there is no bitmap */
 	double matches = 50000;
-	double hidden = 0;  /* the nearest rows, of which none is a member or matches */
-	double density = 1; /* of matches behind those, over that in the table */
-	double error = 1;   /* the factor of the planner's estimates */
+	double second_index = 0; /* the rows of an index that would shrink the members to the matches; 0: there is none */
+	double hidden = 0;       /* the nearest rows, of which none is a member or matches */
+	double density = 1;      /* of matches behind those, over that in the table */
+	double error = 1;        /* the factor of the planner's estimates */
 	Situation situation = {kCopyCosts, TableCosts(1, 0), 10, true, false, false, false, kChooseStrategy};
 
 	std::mt19937 random{1};
@@ -43,7 +44,12 @@ struct ImaginedSearch final : Probes {
 	{
 		work += std::min(budget, members * TableCosts::kListedRow);
 		is_listed = members * TableCosts::kListedRow <= budget;
-		return is_listed ? std::optional(Listing{members, member_pages(), false, members == matches}) : std::nullopt;
+		if (!is_listed)
+			return std::nullopt;
+		work += std::min(budget, second_index * TableCosts::kListedRow);
+		if (second_index > 0 && second_index * TableCosts::kListedRow <= budget)
+			members = matches;
+		return Listing{members, member_pages(), false, members == matches, second_index > 0 && members > matches};
 	}
 
 	void draw(Sample &sample) override
@@ -142,6 +148,21 @@ TEST(Chooser, WastesNothingOnAnEasySearch)
 		search.run();
 		EXPECT_EQ(search.strategies, Strategies{matches < 100 ? Strategy::kExact : Strategy::kLazy});
 		EXPECT_NEAR(search.work / search.least_work(), 1, 1e-6);
+	}
+}
+
+TEST(Chooser, ShrinksABitmapIfMostMembersFail)
+{
+	for (const double second_index : {20000.0, 900000.0}) {
+		ImaginedSearch search;
+		search.rows = 1e6;
+		search.members = 8000;
+		search.matches = 10;
+		search.second_index = second_index;
+		const double without = search.least_work();
+		search.run();
+		EXPECT_EQ(search.members, second_index < 1e5 ? 10 : 8000);
+		EXPECT_LT(search.work, without * (second_index < 1e5 ? 1 : 2));
 	}
 }
 

@@ -39,10 +39,12 @@ uint64 next_rank(uint64 rank, const candidates::Demand &demand)
  * there for each k rows, because a walk that knows the filter then does better. */
 uint64 last_rank(const IndexSearch &search, const candidates::Demand &demand)
 {
-	constexpr uint64 kMost = 20000;
+	constexpr uint64 kMost = 20000, kMostUnderFilter = 80000;
 	const ScanRequest &wants = search.progress.wants;
-	if (wants.k > 0 && (wants.filter == ScanFilter::kNone || search.way == GraphWay::kCopy))
+	if (wants.k > 0 && wants.filter == ScanFilter::kNone)
 		return kMost;
+	if (wants.k > 0 && search.way == GraphWay::kCopy)
+		return kMostUnderFilter;
 	const uint64 width = beam_width(search.query, search.progress, 1);
 	const uint64 scaled = wants.k > 0 ? width * demand.k / wants.k : width;
 	return std::max(width, std::min(scaled + search.found.dead.size(), kMost));

@@ -12,6 +12,7 @@ extern "C" {
 #include "optimizer/pathnode.h"
 }
 
+#include "hnsw/search/sources.h"
 #include "search/plan/cutoff.h"
 #include "search/plan/rows_wanted.h"
 #include "search/plan/vector_plan.h"
@@ -85,6 +86,19 @@ Path *search_without_rival(PlannerInfo *root, RelOptInfo *rel, const List *paths
 	}
 	const bool can_stream = enable_incremental_sort || list_length(root->query_pathkeys) == 1;
 	return best != nullptr && can_stream && !has_other_access(root, rel, goal_of_path(best), paths) ? best : nullptr;
+}
+
+/* Other plans take a list to have ten keys. A search within a tight bound counts them, and can then do as those plans do. */
+void prefer_counted_lists(PlannerInfo *root, RelOptInfo *rel, Path *search, const List *searches)
+{
+	constexpr double kDiscount = 0.9;
+	const SearchGoal &goal = goal_of_path(search);
+	if (goal.ordered || goal.reach > hnsw::kTightShare || has_joins(root) || filter_of_path(search).lists == NIL ||
+		search->startup_cost >= disable_cost || rel->pathlist == NIL || has_other_access(root, rel, goal, searches))
+		return;
+	search->total_cost =
+		std::min(search->total_cost, kDiscount * static_cast<Path *>(linitial(rel->pathlist))->total_cost);
+	search->startup_cost = std::min(search->startup_cost, search->total_cost);
 }
 
 /* A nested loop multiplies the errors of its guesses. Their geometric mean with the worst case errs by the least factor. */
@@ -177,6 +191,8 @@ void offer_searches(PlannerInfo *root, RelOptInfo *rel, const List *paths)
 {
 	Path *search = search_without_rival(root, rel, paths);
 	ListCell *cell;
+	foreach (cell, paths)
+		prefer_counted_lists(root, rel, static_cast<Path *>(lfirst(cell)), paths);
 	foreach (cell, paths)
 		if (auto *path = static_cast<Path *>(lfirst(cell)); search == nullptr || path->pathkeys == NIL)
 			add_path(rel, path);

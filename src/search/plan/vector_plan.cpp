@@ -179,8 +179,19 @@ FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const Fi
 	};
 }
 
+bool has_operator_of(Node *node, void *form)
+{
+	if (node != nullptr && IsA(node, RestrictInfo))
+		node = reinterpret_cast<Node *>(castNode(RestrictInfo, node)->clause);
+	return node != nullptr &&
+		   ((IsA(node, OpExpr) && castNode(OpExpr, node)->opno == static_cast<DistanceForm *>(form)->ordering) ||
+			pg::walk_expression(node, has_operator_of, form));
+}
+
 SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &goal)
 {
+	List *const filter = filter_of(goal, rel->baserestrictinfo);
+	DistanceForm form = goal.form;
 	return {
 		.ordered = goal.ordered,
 		.nulls_first = goal.ordered && goal.nulls_first,
@@ -194,7 +205,8 @@ SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &g
 		.may_miss = goal.may_miss,
 		.exact = goal.exact,
 		.sorted_above = places_late_rows(root),
-		.knows_values = goal.outer == nullptr && knows_values(filter_of(goal, rel->baserestrictinfo)),
+		.knows_values = goal.outer == nullptr && knows_values(filter),
+		.has_floor = has_operator_of(reinterpret_cast<Node *>(filter), &form),
 		.function = get_opcode(goal.form.ordering),
 	};
 }
@@ -350,6 +362,7 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 		.examples = goal.form.examples,
 		.by_cosine = goal.form.by_cosine,
 		.guarded = hides_rows(root),
+		.may_be_loose = goal.may_be_loose && goal.outer == nullptr,
 		.estimates = estimates_of(root, goal, filter, tested),
 		.matches_without_lists = filter.lists != NIL ? matches_of(root, goal, without_lists(filter.lists, tested)) : 0,
 		.spec = spec_of(root, rel, goal),

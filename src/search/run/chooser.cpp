@@ -3,6 +3,7 @@
  */
 #include <algorithm>
 #include <cassert>
+#include <utility>
 
 #include "search/run/chooser.h"
 
@@ -119,16 +120,17 @@ double Chooser::work_at_stake() const
 /* Returns whether there is a bitmap now. */
 bool Chooser::list(double budget)
 {
-	if (!has_bitmap() || listing_)
+	if (!has_bitmap() || (listing_ && !listing_->may_shrink))
 		return has_bitmap();
-	listing_ = probes_->list(budget);
-	const double passing = listing_ && listing_->has_whole_filter ? 1 : known_.matches / std::max(known_.members, 1.0);
+	const std::optional<Listing> before = std::exchange(listing_, probes_->list(budget));
+	const double members = before && listing_ ? listing_->members : known_.members; /* shrinking loses no match */
+	const double passing = listing_ && listing_->has_whole_filter ? 1 : known_.matches / std::max(members, 1.0);
+	failed_budget_ = std::max(failed_budget_, budget);
 	if (listing_) {
 		known_.members = listing_->members;
 		sample_ = {};
 		draws_ = 0;
 	} else {
-		failed_budget_ = std::max(failed_budget_, budget);
 		known_.members = std::max(known_.members, std::min(budget / TableCosts::kListedRow, known_.rows));
 	}
 	known_.matches = known_.members * std::min(passing, 1.0);
@@ -141,7 +143,14 @@ bool Chooser::list_at_any_cost()
 {
 	while (has_bitmap() && !listing_ && listing_budget() < known_.rows * TableCosts::kListedRow)
 		list(listing_budget());
-	return list(HUGE_VAL);
+	try_shrinking(measuring_cost());
+	return listing_ || list(HUGE_VAL);
+}
+
+/* A smaller bitmap gets a third of the work that it may save. Returns whether it was tried. */
+bool Chooser::try_shrinking(double stake)
+{
+	return listing_ && listing_->may_shrink && stake / 3 > 2 * failed_budget_ && list(stake / 3);
 }
 
 /* A bitmap that does not promise to pay gets half of the walk's work. Returns whether it was tried. */
@@ -176,11 +185,13 @@ void Chooser::believe_sample()
 bool Chooser::try_sampling()
 {
 	constexpr double kLeastDraws = 16, kMostDraws = 4096, kEnoughHits = 12;
-	if (!situation_.filtered || (listing_ && listing_->has_whole_filter) || sample_.hits >= kEnoughHits)
+	const bool knows_matches = !situation_.filtered || (listing_ && listing_->has_whole_filter);
+	if ((knows_matches && !situation_.has_quota) || sample_.hits >= kEnoughHits)
 		return false;
 	const double stake = std::max(spent_, std::min({rest_of_walk(), listing_cost() + measuring_cost(), affordable()}));
 	const double cost = situation_.table.fetch + (situation_.narrowed ? situation_.index.distance : 0);
-	const double draws = std::min(stake / kSampling / cost, kMostDraws);
+	const double draws =
+		std::min(situation_.has_quota ? std::max(stake / 2 / cost, kLeastDraws) : stake / kSampling / cost, kMostDraws);
 	if (draws < std::max(kLeastDraws, 2.0 * draws_))
 		return false;
 	for (; draws_ < draws && sample_.hits < kEnoughHits; draws_++)
@@ -196,12 +207,14 @@ void Chooser::take_turn()
 	for (bool has_learned = true; has_learned;) {
 		has_learned = try_listing();
 		has_learned |= try_sampling();
+		has_learned |= try_shrinking(std::min(rest_of_walk(), measuring_cost()));
 	}
 	const bool is_listed = listing_.has_value();
 	const double exact = listing_cost() + measuring_cost(), among = situation_.index.among;
 	const bool looks_dearer = strategy_ != Strategy::kAmong && exact <= affordable() && rest_of_walk() >= exact;
 	if (looks_dearer || spent_ >= kMostPatience * exact) {
-		give_up();
+		if (!has_bitmap() || is_listed || list(std::max(listing_budget(), exact))) /* else the price was too low */
+			give_up();
 	} else if (situation_.filtered && !situation_.narrowed && found_ < situation_.index.needed / 2 &&
 			   share() >= kLeastShareAmong && kExactOverAmong * among < exact &&
 			   2 * (spent_ - expected_walk(is_listed)) >= among) {

@@ -78,12 +78,13 @@ struct TableCosts {
 struct Situation {
 	candidates::IndexCosts index;
 	TableCosts table;
-	double sought;    /* rows */
-	bool filtered;    /* not all rows of the index pass */
-	bool narrowed;    /* a bound, @@ or && rejects further rows, at the cost of a distance */
-	bool exact_only;  /* a walk would miss rows that are wanted */
-	bool walks_first; /* whatever the exact strategy costs */
-	int forced;       /* a Strategy, or kChooseStrategy */
+	double sought;          /* rows */
+	bool filtered;          /* not all rows of the index pass */
+	bool narrowed;          /* a bound, @@ or && rejects further rows, at the cost of a distance */
+	bool exact_only;        /* a walk would miss rows that are wanted */
+	bool walks_first;       /* whatever the exact strategy costs */
+	int forced;             /* a Strategy, or kChooseStrategy */
+	bool has_quota = false; /* a sample with many hits ends the search, so it is worth more */
 };
 
 /* A finished bitmap. */
@@ -91,6 +92,7 @@ struct Listing {
 	double members, pages;
 	bool is_lossy;
 	bool has_whole_filter;
+	bool may_shrink = false; /* with a greater budget, by an index that was left out */
 };
 
 struct Sample {
@@ -108,7 +110,7 @@ struct Sample {
 /* The table's side of the race. An error may jump out of each call. */
 class Probes {
 public:
-	/* Makes the bitmap, unless that costs more than the budget. A bitmap that is made already costs nothing. */
+	/* Makes the bitmap, unless that costs more than the budget. One that cannot shrink is made only once. */
 	virtual std::optional<Listing> list(double budget) = 0;
 	/* Tests all conditions on a random row of the bitmap, or of the table while that is not made. It may find none. */
 	virtual void draw(Sample &sample) = 0;
@@ -152,6 +154,7 @@ private:
 	bool list(double budget);
 	bool list_at_any_cost();
 	bool try_listing();
+	bool try_shrinking(double stake);
 	void believe_sample();
 	bool try_sampling();
 	void take_turn();

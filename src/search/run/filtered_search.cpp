@@ -81,7 +81,7 @@ void search_from_nearest(FilteredSearch &search)
 {
 	Chooser &chooser = search.race->chooser;
 	search.race->begin(search.method->prepare());
-	while (!is_exact(chooser.strategy())) {
+	while (!is_exact(chooser.strategy()) && !search.plan.is_called_off()) {
 		begin_strategy(search, chooser.strategy());
 		const candidates::Stop stop = search.method->walk();
 		search.batch.complete = stop == candidates::Stop::kComplete;
@@ -89,8 +89,10 @@ void search_from_nearest(FilteredSearch &search)
 			chooser.give_up();
 		else if (stop != candidates::Stop::kOverBudget)
 			return;
-		Assert(chooser.strategy() > search.strategy);
+		Assert(chooser.strategy() > search.strategy || search.plan.is_called_off());
 	}
+	if (search.plan.is_called_off())
+		return;
 	const bool reads_members = chooser.strategy() == Strategy::kExact && can_read_members(search);
 	begin_strategy(search, reads_members ? Strategy::kExact : Strategy::kTable);
 	note_strategy(search);
@@ -163,7 +165,7 @@ void end_search(FilteredSearch &search)
 bool next_filtered_row(FilteredSearch &search, TupleTableSlot *slot)
 {
 	while (!next_of_batch(search, slot)) {
-		if (search.batch.complete || passes_none(search.query))
+		if (search.batch.complete || passes_none(search.query) || search.plan.is_called_off())
 			return search.batch.table_scan != nullptr && next_of_table(search, slot);
 		next_batch(search);
 	}

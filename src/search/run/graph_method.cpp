@@ -104,6 +104,7 @@ private:
 	Stop walk_pages(double share);
 	double rows_met() const;
 	bool is_in_doubt(double *last_distance) const;
+	Stop go_deeper();
 	candidates::CandidateSource *open_exact_source();
 
 	FilteredSearch &search_;
@@ -164,7 +165,10 @@ WalkOffer GraphMethod::prepare()
 	search_.walks_exactly = may_read_nodes_ && hnsw::can_bound_nodes(index_);
 	const hnsw::WalkPlan walk = {static_cast<double>(sought_), search_.race->chooser.known().nodes, is_filtered(),
 								 facts_.has_copy && search_.returned.keys.empty(), search_.walks_exactly};
-	return {hnsw::walk_costs(index_, walk), walk.k, is_certain && !search_.walks_exactly, search_.walks_exactly};
+	candidates::IndexCosts costs = hnsw::walk_costs(index_, walk);
+	if (spec.has_floor) /* the nearest matches lie all around the query, and do not lead to each other */
+		costs.among = HUGE_VAL;
+	return {costs, walk.k, is_certain && !search_.walks_exactly, search_.walks_exactly};
 }
 
 /* The rows of a later search are compared with those that were returned. A range without a LIMIT is one batch. */
@@ -203,12 +207,35 @@ bool GraphMethod::is_in_doubt(double *last_distance) const
 	const double found = std::max(search_.rescorer.source()->effort.found, rows.size());
 	const auto are_far = [&] {
 		return rows_met() * chooser.share() > kFarFewer * found + kByChance &&
-			   !search_.race->rejects_few_more_than(rows_met());
+			   search_.race->confirms_far_matches(rows_met(), kFarFewer / 2 * found);
 	};
 	if (rows.size() < sought_ || (std::isinf(*last_distance) && !are_far()))
 		return false;
 	std::ranges::nth_element(rows, rows.begin() + sought_ - 1, {}, &FilteredRow::distance);
 	return std::exchange(*last_distance, rows[sought_ - 1].distance) > rows[sought_ - 1].distance;
+}
+
+/* Resumes a scan while it is in doubt. The doubt also ends where the usual share of the rows match, as they do behind the
+ * earlier pages of a keyset. */
+Stop GraphMethod::go_deeper()
+{
+	constexpr double kTellingMatches = 5;
+	const double usual = (query_.spec.has_floor ? 0.2 : 0.6) * search_.race->chooser.share();
+	const auto take_settled = [&] {
+		take_rows(search_, {.k = kMaxSought}, 0, nullptr);
+		return static_cast<double>(search_.found);
+	};
+	for (double last = HUGE_VAL; is_in_doubt(&last);) {
+		const double depth = kDeeper * rows_met(), found = take_settled(), met = rows_met();
+		while (rows_met() < depth) {
+			if (const Stop stop = take_one_row(search_, search_.race); stop != Stop::kNone)
+				return stop;
+			const double matches = take_settled() - found;
+			if (matches >= std::max(usual * (rows_met() - met), kTellingMatches))
+				return Stop::kNone;
+		}
+	}
+	return Stop::kNone;
 }
 
 /* Stop::kIncomplete also if a scan cannot go far enough. Lowers the share of matches to the one that it met. */
@@ -233,9 +260,8 @@ Stop GraphMethod::scan_graph(double *share)
 	request.trusted_rank = static_cast<uint32>(ef_ * (k / wanted));
 	request.range = coverage_.range;
 	Stop stop = take_first_rows(hnsw::open_graph_scan(index_, request), search_.race);
-	for (double last = HUGE_VAL; stop == Stop::kNone && is_in_doubt(&last);)
-		for (const double depth = kDeeper * rows_met(); stop == Stop::kNone && rows_met() < depth;)
-			stop = take_rows(search_, {.k = search_.found * 3 / 2 + 1}, search_.found + 1, search_.race);
+	if (stop == Stop::kNone)
+		stop = go_deeper();
 	*share = std::min(*share, static_cast<double>(search_.found + 1) / (rows_met() + 1));
 	return stop;
 }
@@ -308,7 +334,11 @@ void GraphMethod::measure()
 {
 	ef_ = walk_for(search_.race->chooser.share()).ef;
 	if (candidates::CandidateSource *source = open_exact_source()) {
+		const uint32 sought = sought_;
+		if (search_.strategy == Strategy::kExact) /* that source resumes at no cost */
+			sought_ = std::min(sought, sought_at_first(query_));
 		const Stop stop = take_first_rows(source);
+		sought_ = sought;
 		search_.batch.complete = stop == Stop::kComplete;
 		if (stop != Stop::kIncomplete)
 			return;

@@ -79,6 +79,16 @@ FetchedKeys *create_keys(const EState *execution)
 	return new (MemoryContextAlloc(execution->es_query_cxt, sizeof(FetchedKeys))) FetchedKeys{.memory = memory};
 }
 
+/* The planner's unit stands for four times as much CPU in a scan of a table as in reads at random. */
+Cost uncounted_cost(const Plan *plan)
+{
+	check_stack_depth();
+	if (plan == nullptr)
+		return 0;
+	return IsA(plan, SeqScan) ? 3 * plan->total_cost
+							  : uncounted_cost(outerPlan(plan)) + uncounted_cost(innerPlan(plan));
+}
+
 } /* namespace */
 
 Expr *without_relabeling(void *expression)
@@ -146,8 +156,8 @@ double KeyList::fetch_cost(double most) const
 	if (fetched_->slots != nullptr || lookup_ == nullptr)
 		return 0;
 	const Plan *plan = subquery_->plan;
-	const double planned =
-		plan->startup_cost + (plan->total_cost - plan->startup_cost) * std::min(most / plan->plan_rows, 1.0);
+	const double planned = plan->startup_cost + (plan->total_cost + uncounted_cost(plan) - plan->startup_cost) *
+													std::min(most / plan->plan_rows, 1.0);
 	const double cost = std::max(std::min(most, 2 * length()) / kKeysPerLookup, planned / kCostOfLookup);
 	return most < length() ? 2 * cost : cost; /* the next step reads those keys again */
 }

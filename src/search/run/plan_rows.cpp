@@ -56,7 +56,6 @@ bool list_btree_rows(BitmapIndexScanState *node, Relation table, double most, Ar
 	/* PostgreSQL 18 asserts that a scan has a table if, and only if, it is read row by row. */
 	IndexScanDesc scan = node->biss_ScanDesc;
 	scan->heapRelation = table;
-	rows.clear();
 	for (bool has_ended = pg::look_up_array(scan, most, rows); !has_ended && rows.size() < most;) {
 		CHECK_FOR_INTERRUPTS();
 		const ItemPointerData *tid = index_getnext_tid(scan, ForwardScanDirection);
@@ -101,14 +100,17 @@ bool probe_passes_keys(BitmapIndexScanState *node, FilteredTable &table)
 struct BitmapReader {
 	/* The rows of a plan. */
 	struct Part {
-		double count;      /* at most, or an estimate */
-		TIDBitmap *bitmap; /* null: they are in `listed` */
+		double count;                     /* at most, or an estimate */
+		TIDBitmap *bitmap;                /* null: they are listed */
+		ArenaVector<pg::Row> listed = {}; /* ascending */
 	};
 
 	FilteredSearch &search;
 	const FilterEstimates &table;
-	ArenaVector<pg::Row> listed = pg::new_vector<pg::Row>();
+	/* A TIDBitmap of so many rows would fit work_mem without becoming lossy. */
+	double room = std::min<double>(tbm_calculate_entries(Size{1024} * work_mem), 1 << 20);
 	bool has_left_out = false;
+	bool lacked_budget = false; /* for a part that might have been worth its cost */
 
 	/* Draws enough rows to tell whether there are more than `most`, unless that costs as much as those would. */
 	double sample_rows(BitmapIndexScanState *node, double expected, double most) const
@@ -124,64 +126,93 @@ struct BitmapReader {
 
 	std::optional<Part> read_scan(BitmapIndexScanState *node, double most)
 	{
-		constexpr double kRowsPerKey = 3, kRowsPerLookup = 40, kRowsPerHashed = 1.25;
-		/* A TIDBitmap of so many rows would fit work_mem without becoming lossy. */
-		const double room = std::min<double>(tbm_calculate_entries(Size{1024} * work_mem), 1 << 20);
+		constexpr double kRowsPerKey = 3, kRowsPerLookup = 40, kRowsPerHashed = 1.9, kRowsWorthSample = 8000;
 		const BitmapSize size = search.bitmap.lists->size_of(&node->ss.ps, search.query.estimates.rows);
 		double expected = size.members * table.rows;
 		if (size.keys * table.rows * kRowsPerKey + size.fetch_cost * kRowsPerLookup > most)
 			return std::nullopt;
 		ExecReScan(&node->ss.ps);
-		if (node->biss_RelationDesc->rd_rel->relam == BTREE_AM_OID && node->biss_NumArrayKeys == 0) {
-			if (list_btree_rows(node, search.table->relation, std::min(most, room), listed))
-				return Part{static_cast<double>(listed.size()), nullptr};
-			expected = std::max<double>(expected, listed.size());
-			ExecReScan(&node->ss.ps);
-		} else if (const bool is_guess = !search.query.spec.knows_values || expected * kRowsPerHashed > most;
-				   is_guess && most < table.rows * kRowsPerHashed && has_plain_keys(node)) {
+		const bool can_stop = node->biss_RelationDesc->rd_rel->relam == BTREE_AM_OID && node->biss_NumArrayKeys == 0;
+		const bool needs_sample = can_stop ? expected > most && most > kRowsWorthSample
+										   : !search.query.spec.knows_values || expected * kRowsPerHashed > most;
+		if (needs_sample && most < table.rows * kRowsPerHashed && has_plain_keys(node)) {
 			expected = sample_rows(node, expected, most / kRowsPerHashed);
+			if (expected > most)
+				return std::nullopt;
+		}
+		if (can_stop) {
+			auto listed = pg::new_vector<pg::Row>();
+			listed.reserve(1024);
+			if (list_btree_rows(node, search.table->relation, std::min(most, room), listed)) {
+				sort_row_keys(listed);
+				return Part{static_cast<double>(listed.size()), nullptr, listed};
+			}
+			expected = std::max<double>(expected, listed.size());
+			pfree(listed.begin());
+			ExecReScan(&node->ss.ps);
 		}
 		if (expected * kRowsPerHashed > most)
 			return std::nullopt;
 		return Part{expected, reinterpret_cast<TIDBitmap *>(MultiExecProcNode(&node->ss.ps))};
 	}
 
-	TIDBitmap *as_bitmap(const Part &part) const
+	static void release(Part &part) { part.bitmap != nullptr ? tbm_free(part.bitmap) : pfree(part.listed.begin()); }
+
+	static TIDBitmap *as_bitmap(Part &part)
 	{
 		if (part.bitmap != nullptr)
 			return part.bitmap;
-		TIDBitmap *bitmap = tbm_create(int64{1024} * work_mem, nullptr);
-		for (const pg::Row row : listed) {
+		part.bitmap = tbm_create(int64{1024} * work_mem, nullptr);
+		for (const pg::Row row : part.listed) {
 			ItemPointerData tid = pg::tid_at(row);
-			tbm_add_tuples(bitmap, &tid, 1, false);
+			tbm_add_tuples(part.bitmap, &tid, 1, false);
 		}
-		return bitmap;
+		pfree(part.listed.begin());
+		return part.bitmap;
+	}
+
+	/* It releases the part. */
+	void merge(Part &all, Part &part, bool is_union, bool may_list) const
+	{
+		all.count = is_union ? all.count + part.count : std::min(all.count, part.count);
+		if (all.bitmap != nullptr || part.bitmap != nullptr || all.count > room || !may_list) {
+			(is_union ? tbm_union : tbm_intersect)(as_bitmap(all), as_bitmap(part));
+		} else {
+			auto rows = pg::new_vector<pg::Row>();
+			rows.resize(static_cast<uint32>(all.count) + 1);
+			const pg::Row *end = is_union ? std::ranges::set_union(all.listed, part.listed, rows.begin()).out
+										  : std::ranges::set_intersection(all.listed, part.listed, rows.begin()).out;
+			rows.resize(end - rows.begin());
+			release(all);
+			all = {static_cast<double>(rows.size()), nullptr, rows};
+		}
+		release(part);
 	}
 
 	/* A union needs all of its parts, and an intersection any. A further part must spare as much as it costs. */
 	std::optional<Part> combine(std::span<PlanState *> plans, bool is_union, double most)
 	{
 		constexpr double kRowsPerRecheck = 12;
-		Part all = {0, nullptr};
+		constexpr size_t kMostLists = 16; /* each is merged with all earlier ones */
+		std::optional<Part> all;
 		for (PlanState *plan : plans) {
-			const double worth = all.bitmap != nullptr ? std::min(2 * most, kRowsPerRecheck * all.count) : most;
-			const std::optional<Part> part = read(plan, is_union ? most - all.count : worth);
+			const double worth = all ? kRowsPerRecheck * all->count : HUGE_VAL;
+			const double budget = !all ? most : is_union ? most - all->count : std::min(2 * most, worth);
+			std::optional<Part> part = read(plan, budget);
 			has_left_out |= !part;
 			if (!part && is_union) {
-				if (all.bitmap != nullptr)
-					tbm_free(all.bitmap);
+				if (all)
+					release(*all);
 				return std::nullopt;
 			}
-			if (part && all.bitmap == nullptr) {
-				all = {part->count, as_bitmap(*part)};
-			} else if (part) {
-				TIDBitmap *bitmap = as_bitmap(*part);
-				(is_union ? tbm_union : tbm_intersect)(all.bitmap, bitmap);
-				tbm_free(bitmap);
-				all.count = is_union ? all.count + part->count : std::min(all.count, part->count);
-			}
+			if (!part)
+				lacked_budget |= budget < worth;
+			else if (all)
+				merge(*all, *part, is_union, plans.size() <= kMostLists);
+			else
+				all = part;
 		}
-		return all.bitmap != nullptr ? std::optional(all) : std::nullopt;
+		return all;
 	}
 
 	/* Changed parameters are only handed down. A rescan of all parts would fetch lists that may not be needed. */
@@ -201,12 +232,15 @@ struct BitmapReader {
 		return all;
 	}
 
-	void move_into(pg::FilterRows &result, const Part &part)
+	void copy_into(pg::FilterRows &result, Part &part) const
 	{
 		if (part.bitmap == nullptr) {
-			sort_row_keys(listed);
 			/* VACUUM may have let a new row take the place of one that the scan had met. */
-			result.rows.append({listed.begin(), std::unique(listed.begin(), listed.end())});
+			const std::span rows(part.listed.begin(), std::unique(part.listed.begin(), part.listed.end()));
+			result.rows.append(rows);
+			for (size_t i = 0; has_left_out && i < rows.size(); i++)
+				if (i == 0 || pg::block_of(rows[i]) != pg::block_of(rows[i - 1]))
+					result.recheck.append(pg::row_at(pg::block_of(rows[i]), 0));
 			return;
 		}
 		pg::for_each_bitmap_page(part.bitmap,
@@ -221,14 +255,12 @@ struct BitmapReader {
 										 rows[i] = pg::row_at(block, offsets[i]);
 									 result.rows.append(std::span(rows, count));
 								 });
-		tbm_free(part.bitmap);
 	}
 };
 
 /* Payload indexes are asked directly, unless a policy must come before the filter. */
-bool read_plan(FilteredSearch &search, const FilterEstimates &table, double budget)
+bool read_plan(FilteredSearch &search, const FilterEstimates &table, double budget, PlanBitmap &bitmap)
 {
-	PlanBitmap &bitmap = search.bitmap;
 	pg::FilterRows rows;
 	bitmap.listed =
 		search.plan.guarded ? pg::Listed::kUnable : pg::list_rows({bitmap.scan, bitmap.source, budget, rows});
@@ -237,17 +269,17 @@ bool read_plan(FilteredSearch &search, const FilterEstimates &table, double budg
 		return false;
 	if (bitmap.listed < pg::Listed::kByPart) {
 		BitmapReader reader = {search, table};
-		reader.listed.reserve(1024);
 		/* As the executor runs its nodes: what a scan keeps for its next run must last. */
 		MemoryContextSwitchTo(bitmap.source->state->es_query_cxt);
-		const std::optional<BitmapReader::Part> part = reader.read(bitmap.source, budget / TableCosts::kListedRow);
+		std::optional<BitmapReader::Part> part = reader.read(bitmap.source, budget / TableCosts::kListedRow);
 		MemoryContextSwitchTo(bitmap.context);
-		if (part)
-			reader.move_into(rows, *part);
-		pfree(reader.listed.begin());
 		if (!part)
 			return false;
+		reader.copy_into(rows, *part);
+		BitmapReader::release(*part);
 		bitmap.has_whole_filter = search.plan.rest == nullptr && !reader.has_left_out;
+		if (reader.lacked_budget)
+			bitmap.budget = budget;
 	}
 	rows.finish();
 	uint64 pages = rows.lossy_pages;
@@ -263,18 +295,21 @@ bool read_plan(FilteredSearch &search, const FilterEstimates &table, double budg
 
 bool make_bitmap(FilteredSearch &search, const FilterEstimates &table, double budget)
 {
-	PlanBitmap &bitmap = search.bitmap;
-	Assert(bitmap.members == nullptr && bitmap.plans != NIL);
+	PlanBitmap bitmap = search.bitmap;
+	Assert(bitmap.plans != NIL);
 	MemoryContext caller = MemoryContextSwitchTo(bitmap.context);
-	ListCell *cell;
-	foreach (cell, bitmap.plans) {
-		MemoryContextReset(bitmap.context);
-		bitmap.source = static_cast<PlanState *>(lfirst(cell));
-		if (read_plan(search, table, budget))
-			break;
+	bool is_made = false;
+	for (int i = 0; i < list_length(bitmap.plans) && !is_made; i++) {
+		if (bitmap.members == nullptr)
+			MemoryContextReset(bitmap.context);
+		bitmap.source = static_cast<PlanState *>(list_nth(bitmap.plans, i));
+		bitmap.budget = i > 0 ? budget : HUGE_VAL;
+		is_made = read_plan(search, table, budget, bitmap);
 	}
 	MemoryContextSwitchTo(caller);
-	return bitmap.members != nullptr;
+	if (is_made)
+		search.bitmap = bitmap;
+	return is_made;
 }
 
 } /* namespace vecext::search */

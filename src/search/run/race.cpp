@@ -68,6 +68,7 @@ void Race::begin(const WalkOffer &offer)
 		.exact_only = offer.misses_rows,
 		.walks_first = !filtered && (is_asked_for || offer.is_never_dearer || filter_strategy != kChooseStrategy),
 		.forced = filter_strategy,
+		.has_quota = search_.plan.quota != nullptr,
 	};
 	chooser.begin(situation, work(offer.costs, table.fetch));
 }
@@ -76,7 +77,8 @@ bool Race::is_spent(const candidates::Effort &effort)
 {
 	const Situation &situation = chooser.situation();
 	const double uncounted = static_cast<double>(effort.uncounted_nodes) * situation.index.per.node;
-	if (!chooser.lets_walk(work(situation.index, situation.table.fetch) + uncounted, effort.found))
+	if (!chooser.lets_walk(work(situation.index, situation.table.fetch) + uncounted, effort.found) ||
+		search_.plan.is_called_off())
 		return true;
 	if (chooser.strategy() == Strategy::kSteered && search_.strategy == Strategy::kLazy) {
 		set_strategy(search_, Strategy::kSteered);
@@ -85,17 +87,22 @@ bool Race::is_spent(const candidates::Effort &effort)
 	return false;
 }
 
-bool Race::rejects_few_more_than(double rows)
+bool Race::confirms_far_matches(double met, double matches)
 {
-	constexpr int kDraws = 96;
-	const double expected = kDraws * rows / chooser.known().rows, most = expected + 3 * std::sqrt(expected) + 1;
+	constexpr double kLeastDraws = 96, kMetPerDraw = 4;
+	const double draws = std::max(met / kMetPerDraw, kLeastDraws), nearest = draws * met / chooser.known().rows;
 	FilteredTable &table = *search_.table;
 	Assert(search_.plan.quals != nullptr);
-	int rejected = 0;
-	for (int i = 0; i < kDraws && rejected <= most; i++)
-		rejected += table.draw_row(static_cast<BlockNumber>(chooser.known().pages)) &&
-					!table.passes(search_.plan.quals, table.probe);
-	return rejected <= most;
+	Sample sample;
+	for (int i = 0; i < draws; i++) {
+		CHECK_FOR_INTERRUPTS();
+		if (table.draw_row(static_cast<BlockNumber>(chooser.known().pages)))
+			sample.add(table.passes(search_.plan.quals, table.probe));
+		if (sample.drawn - sample.hits > nearest + 3 * std::sqrt(nearest) + 1 &&
+			sample.hits * met >= matches * (draws - i - 1 + sample.drawn))
+			return true;
+	}
+	return false;
 }
 
 void Race::hand_on(FilterEstimates &next) const
@@ -111,10 +118,16 @@ void Race::hand_on(FilterEstimates &next) const
 std::optional<Listing> Race::list(double budget)
 {
 	PlanBitmap &bitmap = search_.bitmap;
-	if (bitmap.members == nullptr && (budget <= 0 || !make_bitmap(search_, chooser.known(), budget)))
+	if (budget > (bitmap.members != nullptr ? 2 * bitmap.budget : 0) && make_bitmap(search_, chooser.known(), budget)) {
+		some_members_ = {};
+		if (chooser.strategy() == search_.strategy)
+			set_strategy(search_, search_.strategy);
+	}
+	if (bitmap.members == nullptr)
 		return std::nullopt;
 	bitmap.last_count = bitmap.members->count(chooser.known().rows / chooser.known().pages);
-	return Listing{bitmap.last_count, bitmap.pages, bitmap.members->lossy_pages > 0, bitmap.has_whole_filter};
+	return Listing{bitmap.last_count, bitmap.pages, bitmap.members->lossy_pages > 0, bitmap.has_whole_filter,
+				   !std::isinf(bitmap.budget)};
 }
 
 /* As FilteredTable::draw_row(). */
@@ -141,12 +154,15 @@ bool Race::draw_member()
 void Race::draw(Sample &sample)
 {
 	CHECK_FOR_INTERRUPTS();
-	if (search_.bitmap.lists->lets_all_pass())
+	if (search_.bitmap.lists->lets_all_pass() || search_.plan.is_called_off())
 		return;
 	FilteredTable &table = *search_.table;
 	if (search_.bitmap.members != nullptr ? draw_member()
 										  : table.draw_row(static_cast<BlockNumber>(chooser.known().pages)))
 		sample.add(table.passes(search_.plan.quals, table.probe));
+	const double rows = search_.bitmap.members != nullptr ? search_.bitmap.last_count : chooser.known().rows;
+	if (RowQuota *quota = search_.plan.quota; quota != nullptr && (sample.hits - 1) * rows > quota->rows * sample.drawn)
+		quota->taken = HUGE_VAL;
 }
 
 } /* namespace vecext::search */

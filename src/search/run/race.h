@@ -15,8 +15,9 @@ public:
 	/* Chooses the strategy of a search from the nearest row. */
 	void begin(const WalkOffer &offer);
 	bool is_spent(const candidates::Effort &effort) override;
-	/* Whether the filter rejects hardly more than so many rows of the whole table, by a sample. */
-	bool rejects_few_more_than(double rows);
+	/* Whether a sample shows that the filter rejects other rows than the `met` nearest, and that so many random rows
+	 * would have over `matches` matches. */
+	bool confirms_far_matches(double met, double matches);
 	/* Corrects the estimates for the next outer row by what this query has counted. */
 	void hand_on(FilterEstimates &next) const;
 

@@ -33,6 +33,7 @@ struct SearchSpec {
 	bool exact;           /* only the first rows are read, but they must be those of a sort */
 	bool sorted_above;    /* a row that is found late may come out of order (late_rows.h) */
 	bool knows_values;    /* the planner had those of the filter, and no parameters */
+	bool has_floor;       /* the filter tests a distance, as that of a keyset does */
 	Oid function;         /* of the distance operator */
 };
 
@@ -60,6 +61,13 @@ inline bool is_farther(const FilteredRow &a, const FilteredRow &b)
 	return a.rank != b.rank ? a.rank > b.rank : pg::row_at(a.tid) > pg::row_at(b.tid);
 }
 
+/* Searches that share a quota end early if they have found more rows, or if a sample says that they would. */
+struct RowQuota {
+	double rows, taken;
+
+	bool is_exceeded() const { return taken > rows; }
+};
+
 struct SearchPlan {
 	Relation index;
 	bool examples, by_cosine, guarded; /* see VectorScanPlan */
@@ -68,6 +76,9 @@ struct SearchPlan {
 	ExprState *filter;    /* those that not all rows of the index pass; null: there are none */
 	ExprState *rest;      /* those that the bitmap leaves; null: none */
 	ExprState *on_result; /* a bound on the distance, which `filter` lacks; or null */
+	RowQuota *quota;      /* or null */
+
+	bool is_called_off() const { return quota != nullptr && quota->is_exceeded(); }
 };
 
 /* The rows that may pass, by other indexes. */
@@ -81,6 +92,7 @@ struct PlanBitmap {
 	PlanState *source;       /* of the members */
 	pg::Listed listed;       /* whether payload indexes gave them without running `source` */
 	double pages;            /* that have members */
+	double budget;           /* that they were listed with; infinite if a greater one would give the same */
 	bool has_whole_filter;
 	double last_count; /* for EXPLAIN; negative: none was made */
 };
@@ -156,8 +168,8 @@ public:
 	/* Fills the next batch from the same source. False if a new search must do that. */
 	virtual bool resume() = 0;
 	virtual void finish_batch() {}
-	/* How many lookups of a key one result is worth. That decides how long a list is fetched beforehand (key_list.h). */
-	virtual double lookups_per_result() const { return 1; }
+	/* How many lookups of a key a search is worth, if all rows pass. That decides how long a list is fetched beforehand (key_list.h). */
+	virtual double worth_in_lookups(const FilterEstimates &estimates) const { return estimates.limit; }
 
 	/* The operator's result for a row of the batch, to the last bit. False if only the operator can tell. */
 	virtual bool operator_result(const FilteredRow &row, double *distance) const

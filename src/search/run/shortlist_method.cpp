@@ -25,8 +25,13 @@ public:
 	candidates::Stop walk() override;
 	void measure() override { search_by_operator(search_); }
 	bool resume() override;
-	/* A whole shortlist is tested at once. If a join drops some of it, a larger search follows. */
-	double lookups_per_result() const override { return 32; }
+	/* A whole shortlist is tested at once. If a join drops some of it, a larger search follows. The lists that it
+	 * scans grow with the root of the rows. */
+	double worth_in_lookups(const FilterEstimates &estimates) const override
+	{
+		constexpr double kPerResult = 16, kPerRoot = 1.5;
+		return estimates.limit > 0 ? kPerResult * estimates.limit + kPerRoot * std::sqrt(estimates.nodes) : 0;
+	}
 	void explain(ExplainState *es) const override;
 
 private:

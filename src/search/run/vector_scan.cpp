@@ -26,6 +26,7 @@ extern "C" {
 #include "utils/ruleutils.h"
 }
 
+#include "hnsw/search/sources.h"
 #include "pg/arena.h"
 #include "search/run/explain_lines.h"
 #include "search/run/plan_numbers.h"
@@ -233,6 +234,10 @@ void take_range(VectorScanState *state)
 	const Datum bound = ExecEvalExprSwitchContext(state->bound, context, &is_null);
 	search->query.bound = is_null ? 0 : DatumGetFloat8(bound);
 	search->query.bound_is_null = is_null;
+	/* The planner's share for a tight bound is a guess. Such a bound keeps few rows, however large the table is. */
+	constexpr double kRowsInTightRange = 50;
+	if (FilterEstimates &estimates = search->query.estimates; estimates.reach <= estimates.nodes * hnsw::kTightShare)
+		estimates.reach = std::min(estimates.reach, kRowsInTightRange);
 	if (state->range_query == nullptr)
 		return;
 	const Datum query = ExecEvalExprSwitchContext(state->range_query, context, &is_null);
@@ -249,9 +254,10 @@ void take_lists(VectorScanState *state)
 	const ListFilter &lists = state->lists;
 	MemoryContext caller = MemoryContextSwitchTo(state->css.ss.ps.state->es_query_cxt);
 	FilterEstimates &estimates = state->search.query.estimates;
-	const double lookups = estimates.limit * state->search.method->lookups_per_result();
-	const double share = lists.share(
-		{lookups > 0 ? lookups : estimates.reach, estimates.members >= 0 ? estimates.members : estimates.rows});
+	const double lookups = state->search.method->worth_in_lookups(estimates);
+	const double reach = estimates.limit > 0 ? std::max(estimates.reach, lookups) : estimates.reach;
+	const double tested = std::min(estimates.members >= 0 ? estimates.members : estimates.rows, reach);
+	const double share = lists.share({lookups > 0 ? lookups : estimates.reach, tested});
 	estimates.matches = std::max(state->plan.matches_without_lists * share, 1.0);
 	PlanBitmap &bitmap = state->search.bitmap;
 	list_free(std::exchange(bitmap.plans, NIL));
@@ -304,10 +310,13 @@ void take_query(VectorScanState *state)
 	search->query.estimates = estimates;
 	search->query.spec = state->plan.spec;
 	take_limit(state);
-	if (!state->lists.is_empty())
-		take_lists(state);
+	constexpr double kFirstRowsOfQuota = 40; /* without a limit, all rows would be one batch */
+	if (state->search.plan.quota != nullptr)
+		search->query.estimates.limit = kFirstRowsOfQuota;
 	if (state->bound != nullptr)
 		take_range(state);
+	if (!state->lists.is_empty())
+		take_lists(state);
 	state->query_ready = true;
 }
 
@@ -350,6 +359,8 @@ void report_rejected(VectorScanState *state)
 TupleTableSlot *next_row(ScanState *node)
 {
 	auto *state = reinterpret_cast<VectorScanState *>(node);
+	if (state->search.plan.is_called_off())
+		return ExecClearTuple(node->ss_ScanTupleSlot);
 	if (!state->query_ready)
 		take_query(state);
 	TupleTableSlot *slot = node->ss_ScanTupleSlot;
@@ -359,6 +370,8 @@ TupleTableSlot *next_row(ScanState *node)
 		report_rejected(state);
 	if (!found)
 		return ExecClearTuple(slot);
+	if (state->search.plan.quota != nullptr)
+		state->search.plan.quota->taken++;
 	hold_order(state->search.returned);
 	provide_distance(state, slot);
 	return slot;
@@ -556,6 +569,15 @@ NullableDatum bound_first_row(PlanState *node, AttrNumber column, int merged)
 bool drops_late_rows(PlanState *node)
 {
 	return reinterpret_cast<VectorScanState *>(node)->search.query.drops_late_rows;
+}
+
+bool give_quota(PlanState *node, RowQuota *quota)
+{
+	auto *state = reinterpret_cast<VectorScanState *>(node);
+	if (!IsA(node, CustomScanState) || state->css.methods != &exec_methods || !state->plan.may_be_loose)
+		return false;
+	state->search.plan.quota = quota;
+	return true;
 }
 
 List *encode_plan(const VectorScanPlan &plan)

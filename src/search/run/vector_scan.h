@@ -41,10 +41,11 @@ constexpr int kNoQual = -1;
 
 struct ScanFacts {
 	Oid index;
-	bool inverted;  /* else it is an hnsw index */
-	bool examples;  /* the query is a vecquery */
-	bool by_cosine; /* see DistanceForm */
-	bool guarded;   /* rows are hidden from the query: nothing may tell where they lie */
+	bool inverted;     /* else it is an hnsw index */
+	bool examples;     /* the query is a vecquery */
+	bool by_cosine;    /* see DistanceForm */
+	bool guarded;      /* rows are hidden from the query: nothing may tell where they lie */
+	bool may_be_loose; /* see SearchGoal */
 	FilterEstimates estimates;
 	double matches_without_lists; /* if some quals have lists: the rows that pass the others */
 	SearchSpec spec;
@@ -73,6 +74,10 @@ MergedScan *merged_scan_of(PlanState *node);
 NullableDatum bound_first_row(PlanState *node, AttrNumber column, int merged);
 /* After the first row: whether the order must be strict. */
 bool drops_late_rows(PlanState *node);
+
+/* For range_switch.h, before the first row. False unless the node searches within a bound that the planner could not
+ * judge. */
+bool give_quota(PlanState *node, RowQuota *quota);
 
 /* Makes the node known to readers of serialized plans. Once, from _PG_init. */
 void register_vector_scan();
