@@ -15,7 +15,7 @@ namespace {
 /* A scan tests several rows that pass for each that it returns, and scores the codes of many entries for each test. */
 candidates::IndexCosts costs_of_lists(double dimensions, double distance, double entries, double k)
 {
-	constexpr double kPassedPerRow = 6, kPassedAnyway = 40, kCodesPerTest = 5, kCodesPerRoot = 25;
+	constexpr double kPassedPerRow = 3.5, kPassedAnyway = 30, kCodesPerTest = 12, kCodesPerRoot = 25;
 	constexpr double kList = 3500, kCodesPerList = 100, kFineCode = 1000, kSecondRead = 700;
 	candidates::IndexCosts costs = {.needed = kPassedPerRow * k + kPassedAnyway, .distance = distance};
 	costs.per.list = kList;

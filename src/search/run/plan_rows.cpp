@@ -126,7 +126,7 @@ struct BitmapReader {
 
 	std::optional<Part> read_scan(BitmapIndexScanState *node, double most)
 	{
-		constexpr double kRowsPerKey = 3, kRowsPerLookup = 40, kRowsPerHashed = 1.9, kRowsWorthSample = 8000;
+		constexpr double kRowsPerKey = 6, kRowsPerLookup = 40, kRowsPerHashed = 1.9, kRowsWorthSample = 8000;
 		const BitmapSize size = search.bitmap.lists->size_of(&node->ss.ps, search.query.estimates.rows);
 		double expected = size.members * table.rows;
 		if (size.keys * table.rows * kRowsPerKey + size.fetch_cost * kRowsPerLookup > most)
@@ -140,7 +140,7 @@ struct BitmapReader {
 			if (expected > most)
 				return std::nullopt;
 		}
-		if (can_stop) {
+		if (can_stop && std::min(expected, most) < room) {
 			auto listed = pg::new_vector<pg::Row>();
 			listed.reserve(1024);
 			if (list_btree_rows(node, search.table->relation, std::min(most, room), listed)) {
