@@ -67,9 +67,8 @@ SELECT compare(statement, 1.1), statement FROM unnest(ARRAY[
 	'SELECT id FROM tickets WHERE v <=> unit(5) < 1.1 ORDER BY id LIMIT 10',
 	'SELECT id FROM tickets WHERE v <=> (SELECT unit(5)) < 1.1 ORDER BY id LIMIT 10',
 	'SELECT id FROM faces WHERE v <#> unit(5, 600) < 0 LIMIT 5',
-	'SELECT id FROM faces JOIN generate_series(1, 10) id USING (id) WHERE v <#> unit(5, 600) < 0']) statement;
--- A generic plan reads a few random rows, and then knows which plan suits its bound.
-SELECT compare('EXECUTE oldest(unit(5), 1.1)', 2.5) AS loose, compare('EXECUTE oldest(unit(5), 0.001)', 0.6) AS tight;
+	'SELECT id FROM faces JOIN generate_series(1, 10) id USING (id) WHERE v <#> unit(5, 600) < 0',
+	'EXECUTE oldest(unit(5), 1.1)']) statement;
 SELECT compare('EXECUTE within(unit(5), 1.1)', 2.5);
 
 -- A vector of zeros passes a least similarity. It comes last, so it matters only where rows run out.

@@ -53,6 +53,7 @@ extern "C" {
 #include "search/plan/one_row_joins.h"
 #include "search/plan/range_estimate.h"
 #include "search/plan/range_switch_path.h"
+#include "search/plan/search_functions.h"
 #include "search/plan/unfit_indexes.h"
 #include "search/plan/unread_distance.h"
 #include "search/plan/vector_path.h"
@@ -102,16 +103,14 @@ PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamLis
 {
 	const planner_hook_type plan = earlier_hooks.planner ? earlier_hooks.planner : standard_planner;
 	search::expose_named_queries(query);
-	PlannerGlobal inlined = {};
-	inlined.type = T_PlannerGlobal;
-	inlined.boundParams = parameters;
-	inlined.parallelModeOK = true;
-	search::allow_list_lookups(query, &inlined);
+	const PlannerGlobal *inlined = search::inline_search_functions(query, parameters, &options);
+	search::allow_list_lookups(query);
 	const Cost outer_risk = search::exchange_risk_of_bounds(0);
-	PlannedStmt *statement =
-		plan(query, text, inlined.parallelModeOK ? options : options & ~CURSOR_OPT_PARALLEL_OK, parameters);
-	statement->invalItems = list_concat(statement->invalItems, inlined.invalItems);
-	statement->dependsOnRole |= inlined.dependsOnRole;
+	PlannedStmt *statement = plan(query, text, options, parameters);
+	if (inlined != nullptr) {
+		statement->invalItems = list_concat(statement->invalItems, inlined->invalItems);
+		statement->dependsOnRole |= inlined->dependsOnRole;
+	}
 	statement->planTree->total_cost += search::exchange_risk_of_bounds(outer_risk);
 	search::drop_unread_distances(statement);
 	return statement;

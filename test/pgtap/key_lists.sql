@@ -126,6 +126,8 @@ SELECT doesnt_match(plan_of(statement, 2), '= note.doc', 'IN stays as it is in '
 FROM unnest(ARRAY['SELECT id FROM note ORDER BY id LIMIT 10', 'SELECT id FROM note ORDER BY v <-> q()']) statement;
 CREATE FUNCTION near_notes(query vector) RETURNS SETOF int LANGUAGE sql STABLE AS 'SELECT id FROM note ORDER BY v <-> query LIMIT 10';
 SELECT is_right('SELECT * FROM near_notes(q())', 2, 'doc = note.doc', 'IN is looked up in an SQL function');
+PREPARE by_text (text) AS SELECT count(*) FROM note WHERE $1 = '' OR id IN (SELECT * FROM near_notes($1::vector));
+SELECT lives_ok($$EXECUTE by_text ('')$$, 'the arguments of a call in a dead branch are not computed');
 PREPARE by_function AS SELECT * FROM near_notes(q());
 SELECT results_eq('by_function', nearest(), 'its plan has no policy for the owner');
 SELECT is(lines_of('EXECUTE by_function', 200), exact_lines_of(nearest(), 200), 'another role gets another plan');

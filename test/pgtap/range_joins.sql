@@ -109,9 +109,17 @@ BEGIN
 		'SELECT id FROM spot WHERE v <-> %L < %s AND tenant = ANY (ARRAY(SELECT generate_series(1, 300))) ORDER BY id LIMIT 5',
 		'SELECT a.id FROM spot a JOIN spot b ON b.id = a.topic WHERE a.v <-> %L < %s ORDER BY a.id LIMIT 5']) form,
 		format(form, query, bound) statement;
-	RETURN NEXT is(result(statement), exact(statement), method || ' changes its plan between outer rows')
-	FROM format('SELECT n, id FROM unnest(ARRAY[0.1, 0.1, 2, 20, 0.1]) WITH ORDINALITY b (r, n), LATERAL (%s) s',
-		format(latest, query, 'r')) statement;
+	RETURN QUERY SELECT unnest(ARRAY[
+		is(result(statement), exact(statement), method || ' has the rows of each outer row'),
+		cmp_ok(pages_read(statement), '<', 900, method || ' chooses anew for each')])
+	FROM format('SELECT n, id FROM unnest(ARRAY[0.1, 20, 0.1, %s, 0.1]) WITH ORDINALITY b (r, n), LATERAL (%s) s',
+		tenth, format(latest, query, 'r')) statement;
+	RETURN QUERY SELECT is(result(statement), exact(statement), method || ' renews the subquery of ' || test)
+	FROM unnest(ARRAY['tenant % 7 NOT IN', 'tenant = 0 OR tenant % 7 IN']) test,
+		format('SELECT n, id FROM generate_series(1, 6) n, LATERAL (%s) s',
+			format(latest, query, format('%s AND (id + 0 < 23700 AND (%s (SELECT generate_series(n, n + 2))) OR id + 0 = 0)', half, test))) statement;
+	RETURN NEXT cmp_ok(pages_read(format(latest, query, '2 AND id + 0 < 3000')), '<', 900,
+		method || ' keeps the search if the matches come last in the order');
 	RESET ROLE;
 	ALTER POLICY seen ON spot USING (tenant > coalesce(current_setting('app.least', true)::int, 150));
 	DROP INDEX near;

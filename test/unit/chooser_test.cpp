@@ -162,7 +162,7 @@ TEST(Chooser, ShrinksABitmapIfMostMembersFail)
 		const double without = search.least_work();
 		search.run();
 		EXPECT_EQ(search.members, second_index < 1e5 ? 10 : 8000);
-		EXPECT_LT(search.work, without * (second_index < 1e5 ? 1 : 2));
+		EXPECT_LT(search.work, without * (second_index < 1e5 ? 1 : 2.5));
 	}
 }
 

@@ -132,8 +132,10 @@ private:
 	bool passes(postings::Row row, const ivf::RowPlace &place) override
 	{
 		CHECK_FOR_INTERRUPTS();
-		return place.segment != 0 ? owner_->passes(row, place.segment, place.map_block, place.slot)
-								  : owner_->passes(row, pending_places_[place.slot]);
+		const bool has_passed = place.segment != 0 ? owner_->passes(row, place.segment, place.map_block, place.slot)
+												   : owner_->passes(row, pending_places_[place.slot]);
+		owner_->effort.found += has_passed ? 1 : 0;
+		return has_passed;
 	}
 
 	bool add_pending_rows()

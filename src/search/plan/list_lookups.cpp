@@ -3,19 +3,15 @@
  */
 #include <algorithm>
 #include <span>
-#include <string_view>
 
 #include "search/plan/list_lookups.h"
 
 extern "C" {
 #include "access/relation.h"
 #include "catalog/pg_amop.h"
-#include "catalog/pg_proc_d.h"
-#include "catalog/pg_type.h"
+#include "catalog/pg_type_d.h"
 #include "nodes/makefuncs.h"
-#include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
-#include "optimizer/prep.h"
 #include "parser/parsetree.h"
 #include "rewrite/rewriteManip.h"
 #include "utils/catcache.h"
@@ -38,7 +34,6 @@ namespace {
 struct FromLevel {
 	Query *query;
 	const FromLevel *outer;
-	PlannerGlobal *global;
 };
 
 bool orders_a_graph(Oid op)
@@ -164,38 +159,6 @@ void allow_lookups_in(Node *condition, bool stays_filter, const FromLevel &level
 		turn_into_exists(castNode(SubLink, condition));
 }
 
-bool is_vector_type(Oid type)
-{
-	HeapTuple row = type >= FirstNormalObjectId ? SearchSysCache1(TYPEOID, ObjectIdGetDatum(type)) : nullptr;
-	if (row == nullptr)
-		return false;
-	const std::string_view name = NameStr(reinterpret_cast<Form_pg_type>(GETSTRUCT(row))->typname);
-	const bool is_vector = name == "vector" || name == "halfvec";
-	ReleaseSysCache(row);
-	return is_vector;
-}
-
-bool takes_vector(const RangeTblEntry *source)
-{
-	Node *call =
-		source->rtekind == RTE_FUNCTION ? linitial_node(RangeTblFunction, source->functions)->funcexpr : nullptr;
-	ListCell *cell;
-	foreach (cell, call != nullptr && IsA(call, FuncExpr) ? castNode(FuncExpr, call)->args : NIL)
-		if (is_vector_type(exprType(static_cast<Node *>(lfirst(cell)))))
-			return true;
-	return false;
-}
-
-/* The planner would take this step too, but no hook runs between it and the planning of IN. */
-void inline_functions(const FromLevel &level)
-{
-	PlannerInfo *root = makeNode(PlannerInfo);
-	root->parse = level.query;
-	root->glob = level.global;
-	root->glob->parallelModeOK &= max_parallel_hazard(level.query) != PROPARALLEL_UNSAFE;
-	preprocess_function_rtes(root);
-}
-
 bool find_searches(Node *node, void *context);
 
 void allow_lookups_at(const FromLevel &level)
@@ -205,24 +168,22 @@ void allow_lookups_at(const FromLevel &level)
 	ListCell *cell, *policy;
 	foreach (cell, query->rtable) {
 		const RangeTblEntry *source = lfirst_node(RangeTblEntry, cell);
-		if (takes_vector(source))
-			inline_functions(level);
 		if (source->rtekind == RTE_SUBQUERY)
-			allow_lookups_at({source->subquery, &level, level.global});
+			allow_lookups_at({source->subquery, &level});
 		foreach (policy, source->securityQuals)
 			allow_lookups_in(static_cast<Node *>(lfirst(policy)), true, level);
 	}
 	if (query->hasSubLinks && query->jointree != nullptr && query->jointree->quals != nullptr)
 		allow_lookups_in(query->jointree->quals, false, level);
 	if (query->hasSubLinks || query->cteList != NIL)
-		pg::walk_query(query, find_searches, level.global, QTW_IGNORE_RANGE_TABLE);
+		pg::walk_query(query, find_searches, nullptr, QTW_IGNORE_RANGE_TABLE);
 }
 
 bool find_searches(Node *node, void *context)
 {
 	if (node == nullptr || !IsA(node, Query))
 		return node != nullptr && pg::walk_expression(node, find_searches, context);
-	allow_lookups_at({castNode(Query, node), nullptr, static_cast<PlannerGlobal *>(context)});
+	allow_lookups_at({castNode(Query, node), nullptr});
 	return false;
 }
 
@@ -248,9 +209,9 @@ bool prefer_lists(Node *node, void *root)
 
 } /* namespace */
 
-void allow_list_lookups(Query *query, PlannerGlobal *global)
+void allow_list_lookups(Query *query)
 {
-	allow_lookups_at({query, nullptr, global});
+	allow_lookups_at({query, nullptr});
 }
 
 void reserve_lookups(PlannerInfo *root, const RelOptInfo *rel)

@@ -11,9 +11,8 @@
 
 namespace vecext::search {
 
-/* Changes the query in place, before it is planned. It inlines SQL functions in FROM that take a vector. For that,
- * `global` gives boundParams, and gets the invalItems, dependsOnRole and parallelModeOK that the plan must have. */
-void allow_list_lookups(Query *query, PlannerGlobal *global);
+/* Changes the query in place, before it is planned. */
+void allow_list_lookups(Query *query);
 
 /* Keeps all other plans from choosing those lookups. They would choose by estimates, and might scan a table for each
  * row. Call it for each table before its conditions get their costs. */

@@ -1,14 +1,12 @@
 /*
  * range_switch_path.cpp: see range_switch_path.h.
  */
-#include <algorithm>
 #include <span>
 
 #include "search/plan/range_switch_path.h"
 
 extern "C" {
-#include "optimizer/optimizer.h"
-#include "optimizer/pathnode.h"
+#include "optimizer/paths.h"
 }
 
 #include "search/plan/query_level.h"
@@ -20,12 +18,36 @@ namespace vecext::search {
 
 namespace {
 
-bool searches_guessed_range(const RelOptInfo *rel)
+const Path *without_projection(const Path *path)
 {
-	const Path *path = rel != nullptr ? rel->cheapest_total_path : nullptr;
-	if (path != nullptr && IsA(path, ProjectionPath))
-		path = reinterpret_cast<const ProjectionPath *>(path)->subpath;
-	return path != nullptr && is_vector_path(path) && goal_of_path(path).may_be_loose;
+	return IsA(path, ProjectionPath) ? reinterpret_cast<const ProjectionPath *>(path)->subpath : path;
+}
+
+/* The relations whose scan gives a path its order. */
+Relids leading_relations(const Path *path)
+{
+	path = without_projection(path);
+	if (IsA(path, IncrementalSortPath))
+		return leading_relations(reinterpret_cast<const SortPath *>(path)->subpath);
+	if (IsA(path, NestPath) || IsA(path, MergePath))
+		return leading_relations(reinterpret_cast<const JoinPath *>(path)->outerjoinpath);
+	return IsA(path, IndexPath) || IsA(path, AppendPath) || IsA(path, MergeAppendPath) ? path->parent->relids : nullptr;
+}
+
+/* Both plans run in turns. So they must not share the plan of a subquery, a lateral parameter or a connection. */
+bool can_race(PlannerInfo *root, Relids leading)
+{
+	bool is_searched = false;
+	for (const RelOptInfo *rel : std::span(root->simple_rel_array, root->simple_rel_array_size)) {
+		if (rel == nullptr || rel->cheapest_total_path == nullptr)
+			continue;
+		if (rel->rtekind == RTE_SUBQUERY || rel->lateral_relids != nullptr || rel->fdwroutine != nullptr)
+			return false;
+		const Path *path = without_projection(rel->cheapest_total_path);
+		is_searched |= is_vector_path(path) && !goal_of_path(path).ordered && is_graph_or_lists(index_of_path(path)) &&
+					   bms_equal(IS_OTHER_REL(rel) ? rel->top_parent_relids : rel->relids, leading);
+	}
+	return is_searched && !is_volatile(root, reinterpret_cast<Expr *>(root->parse));
 }
 
 Plan *plan_range_switch(PlannerInfo * /*root*/, RelOptInfo * /*rel*/, CustomPath *path, List *columns, List * /*quals*/,
@@ -47,21 +69,14 @@ const CustomPathMethods kRangeSwitchPath = {"Vector Switch", plan_range_switch, 
 
 void add_range_switch(PlannerInfo *root, const RelOptInfo *input, RelOptInfo *ordered)
 {
-	if (root->tuple_fraction <= 0 || root->rowMarks != NIL || IS_UPPER_REL(input) ||
-		list_length(ordered->pathlist) < 2 ||
-		std::ranges::none_of(std::span(root->simple_rel_array, root->simple_rel_array_size), searches_guessed_range))
+	const bool is_limited = root->tuple_fraction >= 1 || has_limit(root->parse);
+	if (!is_limited || root->rowMarks != NIL || IS_UPPER_REL(input) || list_length(ordered->pathlist) < 2)
 		return;
-	set_cheapest(ordered);
-	Path *sorted = ordered->cheapest_total_path, *streamed = ordered->cheapest_startup_path;
-	if (!IsA(IsA(sorted, ProjectionPath) ? castNode(ProjectionPath, sorted)->subpath : sorted, SortPath) ||
-		sorted == streamed)
+	auto *sorted = static_cast<Path *>(linitial(ordered->pathlist));
+	Path *streamed = get_cheapest_path_for_pathkeys(ordered->pathlist, NIL, nullptr, STARTUP_COST, false);
+	if (!IsA(without_projection(sorted), SortPath) || !can_race(root, leading_relations(streamed)))
 		return;
-	if (is_volatile(root, reinterpret_cast<Expr *>(root->parse)))
-		return; /* both plans may run */
-	constexpr double kUsualLimit = 25, kOperatorsPerFoundRow = 1600;
-	const double wanted = root->tuple_fraction >= 1 ? root->tuple_fraction : kUsualLimit;
-	const double stream_cost =
-		streamed->total_cost * wanted / streamed->rows / (kOperatorsPerFoundRow * cpu_operator_cost);
+	constexpr double kUsualLimit = 10;
 	CustomPath *custom = makeNode(CustomPath);
 	custom->path = *sorted;
 	custom->path.type = T_CustomPath;
@@ -69,7 +84,7 @@ void add_range_switch(PlannerInfo *root, const RelOptInfo *input, RelOptInfo *or
 	custom->path.parent = ordered;
 	custom->path.parallel_safe &= streamed->parallel_safe;
 	custom->custom_paths = list_make2(sorted, streamed);
-	custom->custom_private = list_make1(make_number(stream_cost));
+	custom->custom_private = list_make1(make_number(root->tuple_fraction >= 1 ? root->tuple_fraction : kUsualLimit));
 	custom->methods = &kRangeSwitchPath;
 	ordered->pathlist = list_make1(custom);
 }

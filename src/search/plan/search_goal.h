@@ -17,7 +17,6 @@ struct SearchGoal {
 	RestrictInfo *condition; /* that the range comes from */
 	bool two_queries;        /* only the executor can tell whether range and order have the same query */
 	double reach;            /* share of the index's rows that a walk may come to */
-	bool may_be_loose;       /* no sample had a row within the range, so `reach` is a guess; see range_switch_path.h */
 
 	bool all_rows; /* no LIMIT ends the reading */
 	bool exact;    /* only the first rows are read, but they must be those of a sort */

@@ -183,12 +183,11 @@ bool ends_nearest(const PlannerInfo *root, const List *orders, const SearchGoal 
 
 /* The share of the rows that a bound keeps, or hnsw::kUnknownShare to leave PostgreSQL's guess of a third.
  * Without a sample a bound counts as tight, unless generic plans are forced or the graph gives the order. */
-double share_of_range(PlannerInfo *root, SearchGoal &goal, const List *nearest)
+double share_of_range(PlannerInfo *root, const SearchGoal &goal, const List *nearest)
 {
 	if (ends_nearest(root, nearest, goal))
 		return hnsw::kTightShare;
 	const double share = estimate_share(root, goal.range);
-	goal.may_be_loose = share <= hnsw::kTightShare && nearest == NIL;
 	if (share > 0 || nearest != NIL || plan_cache_mode == PLAN_CACHE_MODE_FORCE_GENERIC_PLAN)
 		return share;
 	if (bms_membership(root->all_baserels) == BMS_MULTIPLE || (root->query_pathkeys != NIL && root->tuple_fraction > 0))

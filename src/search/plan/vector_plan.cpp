@@ -362,7 +362,6 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 		.examples = goal.form.examples,
 		.by_cosine = goal.form.by_cosine,
 		.guarded = hides_rows(root),
-		.may_be_loose = goal.may_be_loose && goal.outer == nullptr,
 		.estimates = estimates_of(root, goal, filter, tested),
 		.matches_without_lists = filter.lists != NIL ? matches_of(root, goal, without_lists(filter.lists, tested)) : 0,
 		.spec = spec_of(root, rel, goal),

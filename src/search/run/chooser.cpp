@@ -147,10 +147,10 @@ bool Chooser::list_at_any_cost()
 	return listing_ || list(HUGE_VAL);
 }
 
-/* A smaller bitmap gets a third of the work that it may save. Returns whether it was tried. */
+/* A smaller bitmap gets half of the work that it may save. Returns whether it was tried. */
 bool Chooser::try_shrinking(double stake)
 {
-	return listing_ && listing_->may_shrink && stake / 3 > 2 * failed_budget_ && list(stake / 3);
+	return listing_ && listing_->may_shrink && stake > 3 * failed_budget_ && list(stake / 2);
 }
 
 /* A bitmap that does not promise to pay gets half of the walk's work. Returns whether it was tried. */
@@ -185,13 +185,11 @@ void Chooser::believe_sample()
 bool Chooser::try_sampling()
 {
 	constexpr double kLeastDraws = 16, kMostDraws = 4096, kEnoughHits = 12;
-	const bool knows_matches = !situation_.filtered || (listing_ && listing_->has_whole_filter);
-	if ((knows_matches && !situation_.has_quota) || sample_.hits >= kEnoughHits)
+	if (!situation_.filtered || (listing_ && listing_->has_whole_filter) || sample_.hits >= kEnoughHits)
 		return false;
 	const double stake = std::max(spent_, std::min({rest_of_walk(), listing_cost() + measuring_cost(), affordable()}));
 	const double cost = situation_.table.fetch + (situation_.narrowed ? situation_.index.distance : 0);
-	const double draws =
-		std::min(situation_.has_quota ? std::max(stake / 2 / cost, kLeastDraws) : stake / kSampling / cost, kMostDraws);
+	const double draws = std::min(stake / kSampling / cost, kMostDraws);
 	if (draws < std::max(kLeastDraws, 2.0 * draws_))
 		return false;
 	for (; draws_ < draws && sample_.hits < kEnoughHits; draws_++)

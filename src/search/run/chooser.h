@@ -78,13 +78,12 @@ struct TableCosts {
 struct Situation {
 	candidates::IndexCosts index;
 	TableCosts table;
-	double sought;          /* rows */
-	bool filtered;          /* not all rows of the index pass */
-	bool narrowed;          /* a bound, @@ or && rejects further rows, at the cost of a distance */
-	bool exact_only;        /* a walk would miss rows that are wanted */
-	bool walks_first;       /* whatever the exact strategy costs */
-	int forced;             /* a Strategy, or kChooseStrategy */
-	bool has_quota = false; /* a sample with many hits ends the search, so it is worth more */
+	double sought;    /* rows */
+	bool filtered;    /* not all rows of the index pass */
+	bool narrowed;    /* a bound, @@ or && rejects further rows, at the cost of a distance */
+	bool exact_only;  /* a walk would miss rows that are wanted */
+	bool walks_first; /* whatever the exact strategy costs */
+	int forced;       /* a Strategy, or kChooseStrategy */
 };
 
 /* A finished bitmap. */
@@ -139,6 +138,8 @@ public:
 	const FilterEstimates &known() const { return known_; }
 	/* Of the index's rows, those that match. */
 	double share() const;
+	/* Of the exact strategy, without making its bitmap. */
+	double measuring_cost() const;
 
 private:
 	bool has_bitmap() const { return known_.members >= 0; }
@@ -148,7 +149,6 @@ private:
 	double rest_of_walk() const;
 	double listing_cost() const;
 	double listing_budget() const;
-	double measuring_cost() const;
 	double affordable() const;
 	double work_at_stake() const;
 	bool list(double budget);

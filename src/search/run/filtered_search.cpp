@@ -96,7 +96,8 @@ void search_from_nearest(FilteredSearch &search)
 	const bool reads_members = chooser.strategy() == Strategy::kExact && can_read_members(search);
 	begin_strategy(search, reads_members ? Strategy::kExact : Strategy::kTable);
 	note_strategy(search);
-	search.method->measure();
+	if (!search.race->yields_before(chooser.measuring_cost()))
+		search.method->measure();
 }
 
 void next_batch(FilteredSearch &search)

@@ -68,7 +68,6 @@ void Race::begin(const WalkOffer &offer)
 		.exact_only = offer.misses_rows,
 		.walks_first = !filtered && (is_asked_for || offer.is_never_dearer || filter_strategy != kChooseStrategy),
 		.forced = filter_strategy,
-		.has_quota = search_.plan.quota != nullptr,
 	};
 	chooser.begin(situation, work(offer.costs, table.fetch));
 }
@@ -77,14 +76,25 @@ bool Race::is_spent(const candidates::Effort &effort)
 {
 	const Situation &situation = chooser.situation();
 	const double uncounted = static_cast<double>(effort.uncounted_nodes) * situation.index.per.node;
-	if (!chooser.lets_walk(work(situation.index, situation.table.fetch) + uncounted, effort.found) ||
-		search_.plan.is_called_off())
+	if (yields_before(uncounted) ||
+		!chooser.lets_walk(work(situation.index, situation.table.fetch) + uncounted, effort.found))
 		return true;
 	if (chooser.strategy() == Strategy::kSteered && search_.strategy == Strategy::kLazy) {
 		set_strategy(search_, Strategy::kSteered);
 		note_strategy(search_);
 	}
 	return false;
+}
+
+bool Race::yields_before(double step)
+{
+	RivalPlan *rival = search_.plan.rival;
+	if (rival == nullptr)
+		return false;
+	const Situation &situation = chooser.situation();
+	if (const double all = work(situation.index, situation.table.fetch) + step; all > offered_)
+		rival->take_turn((all - std::exchange(offered_, all)) / (situation.table.fetch + situation.index.distance));
+	return rival->has_won;
 }
 
 bool Race::confirms_far_matches(double met, double matches)
@@ -118,7 +128,7 @@ void Race::hand_on(FilterEstimates &next) const
 std::optional<Listing> Race::list(double budget)
 {
 	PlanBitmap &bitmap = search_.bitmap;
-	if (budget > (bitmap.members != nullptr ? 2 * bitmap.budget : 0) && make_bitmap(search_, chooser.known(), budget)) {
+	if (budget > (bitmap.members != nullptr ? bitmap.budget : 0) && make_bitmap(search_, chooser.known(), budget)) {
 		some_members_ = {};
 		if (chooser.strategy() == search_.strategy)
 			set_strategy(search_, search_.strategy);
@@ -154,15 +164,12 @@ bool Race::draw_member()
 void Race::draw(Sample &sample)
 {
 	CHECK_FOR_INTERRUPTS();
-	if (search_.bitmap.lists->lets_all_pass() || search_.plan.is_called_off())
+	if (search_.bitmap.lists->lets_all_pass())
 		return;
 	FilteredTable &table = *search_.table;
 	if (search_.bitmap.members != nullptr ? draw_member()
 										  : table.draw_row(static_cast<BlockNumber>(chooser.known().pages)))
 		sample.add(table.passes(search_.plan.quals, table.probe));
-	const double rows = search_.bitmap.members != nullptr ? search_.bitmap.last_count : chooser.known().rows;
-	if (RowQuota *quota = search_.plan.quota; quota != nullptr && (sample.hits - 1) * rows > quota->rows * sample.drawn)
-		quota->taken = HUGE_VAL;
 }
 
 } /* namespace vecext::search */

@@ -15,6 +15,8 @@ public:
 	/* Chooses the strategy of a search from the nearest row. */
 	void begin(const WalkOffer &offer);
 	bool is_spent(const candidates::Effort &effort) override;
+	/* Gives SearchPlan::rival its share of the work so far and of the next step. True if it has won. */
+	bool yields_before(double step);
 	/* Whether a sample shows that the filter rejects other rows than the `met` nearest, and that so many random rows
 	 * would have over `matches` matches. */
 	bool confirms_far_matches(double met, double matches);
@@ -31,6 +33,7 @@ private:
 
 	FilteredSearch &search_;
 	candidates::SearchStats before_; /* the query */
+	double offered_ = 0;             /* the work that the rival was told of */
 	ArenaVector<pg::Row> some_members_;
 };
 

@@ -3,8 +3,13 @@
  */
 #include <cmath>
 #include <span>
+#include <utility>
 
 #include "search/run/range_switch.h"
+
+extern "C" {
+#include "utils/tuplestore.h"
+}
 
 #include "search/run/plan_numbers.h"
 
@@ -12,60 +17,181 @@ namespace vecext::search {
 
 namespace {
 
-struct RangeSwitchState {
-	CustomScanState css; /* first */
-	RowQuota quota;
+struct OrderedRival final : RivalPlan {
+	PlanState *plan = nullptr;
+	double wanted = 0;
+	Tuplestorestate *first_rows = nullptr;
+	bool has_ended = false;       /* with those */
+	double earned = 0, tried = 0; /* budgets, in rows of the table */
+	double left = 0;              /* of the current budget; negative if it has cut a scan short */
+
+	void take_turn(double rows) override
+	{
+		constexpr double kGrowth = 2.5, kShare = 0.7, kLeastReward = 64;
+		earned += rows * kShare;
+		if (has_won || earned < kGrowth * tried)
+			return;
+		left = tried = earned;
+		MemoryContext caller = MemoryContextSwitchTo(plan->state->es_query_cxt);
+		ExecReScan(plan);
+		tuplestore_clear(first_rows);
+		has_ended = false;
+		while (!has_ended && left >= 0 && static_cast<double>(tuplestore_tuple_count(first_rows)) < wanted) {
+			TupleTableSlot *row = ExecProcNode(plan);
+			has_ended = TupIsNull(row);
+			if (!has_ended)
+				tuplestore_puttupleslot(first_rows, row);
+			if (left >= 0) /* a turn that finds rows is likely to win */
+				left += std::fmax(earned / wanted, kLeastReward);
+		}
+		MemoryContextSwitchTo(caller);
+		has_won = std::exchange(left, HUGE_VAL) >= 0;
+	}
 };
 
-/* Returns the rows that the planner expected of those searches. Subplans get no quota, because the inner plan may share
- * their results. */
-double share_quota(PlanState *node, RowQuota *quota)
+struct RangeSwitchState {
+	CustomScanState css; /* first */
+	OrderedRival *rival;
+	List *searches; /* that it can call off */
+	TupleTableSlot *stored;
+	bool has_run, has_begun; /* ever, and since the last rescan */
+};
+
+/* A scan loops until a row passes its quals. To be stopped, it must leave them and its projection to exec_within_budget(). */
+struct BudgetedScan {
+	ExprState in_place_of_quals; /* first */
+	ExprState *quals;
+	ExecProcNodeMtd scan;
+	OrderedRival *rival;
+};
+
+TupleTableSlot *exec_within_budget(PlanState *node)
+{
+	auto *own = reinterpret_cast<BudgetedScan *>(std::exchange(node->qual, nullptr));
+	ProjectionInfo *projection = std::exchange(node->ps_ProjInfo, nullptr);
+	TupleTableSlot *row = nullptr;
+	for (;;) {
+		row = --own->rival->left >= 0 ? own->scan(node) : nullptr;
+		node->ps_ExprContext->ecxt_scantuple = row;
+		if (TupIsNull(row) || ExecQual(own->quals, node->ps_ExprContext))
+			break;
+		InstrCountFiltered1(node, 1);
+	}
+	node->qual = &own->in_place_of_quals;
+	node->ps_ProjInfo = projection;
+	if (TupIsNull(row))
+		return nullptr;
+	return projection != nullptr ? ExecProject(projection) : row;
+}
+
+std::span<PlanState *> appended_plans(PlanState *node)
+{
+	if (IsA(node, AppendState))
+		return {castNode(AppendState, node)->appendplans, static_cast<size_t>(castNode(AppendState, node)->as_nplans)};
+	if (IsA(node, MergeAppendState))
+		return {castNode(MergeAppendState, node)->mergeplans,
+				static_cast<size_t>(castNode(MergeAppendState, node)->ms_nplans)};
+	return {};
+}
+
+/* Only streaming nodes lie above these scans, so a rescan forgets that they were cut short. Adds their relations. */
+void give_budget(PlanState *node, OrderedRival *rival, Bitmapset **relations)
 {
 	check_stack_depth();
-	if (node == nullptr || IsA(node, CustomScanState))
-		return node != nullptr && give_quota(node, quota) ? node->plan->plan_rows : 0;
-	double rows = share_quota(outerPlanState(node), quota) + share_quota(innerPlanState(node), quota);
-	if (IsA(node, AppendState))
-		for (PlanState *part :
-			 std::span(castNode(AppendState, node)->appendplans, castNode(AppendState, node)->as_nplans))
-			rows += share_quota(part, quota);
-	return rows;
+	for (PlanState *part : appended_plans(node))
+		give_budget(part, rival, relations);
+	if (IsA(node, IndexScanState) || IsA(node, IndexOnlyScanState)) {
+		node->qual = &candidates::create<BudgetedScan>(BudgetedScan{{}, node->qual, node->ExecProcNodeReal, rival})
+						  ->in_place_of_quals;
+		ExecSetExecProcNode(node, exec_within_budget);
+		*relations = bms_add_member(*relations, static_cast<int>(reinterpret_cast<Scan *>(node->plan)->scanrelid));
+	} else if (outerPlanState(node) != nullptr && !IsA(node, SortState)) {
+		give_budget(outerPlanState(node), rival, relations);
+	}
+}
+
+void find_rival_searches(PlanState *node, const Bitmapset *relations, RangeSwitchState &state)
+{
+	check_stack_depth();
+	if (node == nullptr)
+		return;
+	if (bms_is_subset(node->plan->extParam, state.css.ss.ps.plan->allParam) && give_rival(node, relations, state.rival))
+		state.searches = lappend(state.searches, node);
+	for (PlanState *part : appended_plans(node))
+		find_rival_searches(part, relations, state);
+	find_rival_searches(outerPlanState(node), relations, state);
+	find_rival_searches(innerPlanState(node), relations, state);
 }
 
 TupleTableSlot *exec_range_switch(CustomScanState *node)
 {
+	constexpr double kFirstRows = 64, kFirstPerWanted = 3, kMostFirstRows = 256;
 	auto &state = *reinterpret_cast<RangeSwitchState *>(node);
-	TupleTableSlot *row = state.quota.is_exceeded() ? nullptr : ExecProcNode(outerPlanState(node));
-	if (state.quota.is_exceeded())
-		row = ExecProcNode(innerPlanState(node));
+	OrderedRival &rival = *state.rival;
+	state.has_run = true;
+	if (!std::exchange(state.has_begun, true))
+		rival.take_turn(std::fmin(kFirstRows + kFirstPerWanted * rival.wanted, kMostFirstRows));
+	TupleTableSlot *row = rival.has_won ? nullptr : ExecProcNode(outerPlanState(node));
+	if (rival.has_won && tuplestore_gettupleslot(rival.first_rows, true, false, state.stored))
+		row = state.stored;
+	else if (rival.has_won)
+		row = rival.has_ended ? nullptr : ExecProcNode(rival.plan);
 	return TupIsNull(row) ? nullptr : ExecCopySlot(node->ss.ps.ps_ResultTupleSlot, row);
 }
 
+/* Without EXEC_FLAG_REWIND, the sort starts anew after each rescan. */
 void begin_range_switch(CustomScanState *node, EState *estate, int flags)
 {
-	outerPlanState(node) = ExecInitNode(outerPlan(node->ss.ps.plan), estate, flags);
-	innerPlanState(node) = ExecInitNode(innerPlan(node->ss.ps.plan), estate, flags);
-	constexpr double kLeastRows = 64;
-	RowQuota &quota = reinterpret_cast<RangeSwitchState *>(node)->quota;
-	const double inner_cost = number_at(castNode(CustomScan, node->ss.ps.plan)->custom_private, 0);
-	quota.rows = std::fmax(std::sqrt(inner_cost * share_quota(outerPlanState(node), &quota)), kLeastRows);
+	auto &state = *reinterpret_cast<RangeSwitchState *>(node);
+	const auto *plan = castNode(CustomScan, node->ss.ps.plan);
+	outerPlanState(node) = ExecInitNode(outerPlan(plan), estate, flags & ~EXEC_FLAG_REWIND);
+	innerPlanState(node) = ExecInitNode(innerPlan(plan), estate, flags & ~EXEC_FLAG_REWIND);
+	state.stored = ExecInitExtraTupleSlot(estate, ExecGetResultType(innerPlanState(node)), &TTSOpsMinimalTuple);
+	state.rival = candidates::create<OrderedRival>();
+	state.rival->plan = innerPlanState(node);
+	state.rival->wanted = number_at(plan->custom_private, 0);
+	state.rival->first_rows = tuplestore_begin_heap(false, false, work_mem);
+	Bitmapset *relations = nullptr;
+	give_budget(innerPlanState(node), state.rival, &relations);
+	find_rival_searches(outerPlanState(node), relations, state);
 }
 
 void end_range_switch(CustomScanState *node)
 {
+	tuplestore_end(reinterpret_cast<RangeSwitchState *>(node)->rival->first_rows);
 	ExecEndNode(outerPlanState(node));
 	ExecEndNode(innerPlanState(node));
 }
 
-/* An outer plan that was cut short never runs again, because its nodes may have kept too few rows. */
+bool has_changed_hash(PlanState *node, void *changed)
+{
+	ListCell *cell = nullptr;
+	foreach (cell, node->subPlan)
+		if (const auto *subplan = lfirst_node(SubPlanState, cell);
+			subplan->subplan->useHashTable &&
+			bms_overlap(subplan->planstate->plan->extParam, static_cast<Bitmapset *>(changed)))
+			return true;
+	return pg::walk_plan_state(node, has_changed_hash, changed);
+}
+
+/* In two cases the last winner stays, by an infinite budget or none. A join may have kept the rows of a search that was
+ * called off, unless a parameter of that search has changed. And of two plans that hash one subquery, only the first to
+ * run it would see that its parameters have changed. */
 void rescan_range_switch(CustomScanState *node)
 {
-	RowQuota &quota = reinterpret_cast<RangeSwitchState *>(node)->quota;
-	if (!quota.is_exceeded())
-		quota.taken = 0;
-	PlanState *chosen = quota.is_exceeded() ? innerPlanState(node) : outerPlanState(node);
-	if (chosen->chgParam == nullptr) /* else its next call does it */
-		ExecReScan(chosen);
+	auto &state = *reinterpret_cast<RangeSwitchState *>(node);
+	OrderedRival &rival = *state.rival;
+	Bitmapset *changed = node->ss.ps.chgParam;
+	bool stays = state.has_run && has_changed_hash(&node->ss.ps, changed);
+	ListCell *cell = nullptr;
+	foreach (cell, state.searches)
+		stays |= rival.has_won && !bms_overlap(static_cast<PlanState *>(lfirst(cell))->plan->allParam, changed);
+	if (!std::isinf(rival.earned))
+		rival.earned = stays ? std::copysign(HUGE_VAL, rival.has_won ? 1 : -1) : 0;
+	rival.tried = 0;
+	rival.has_won = state.has_begun = false;
+	if (outerPlanState(node)->chgParam == nullptr) /* else its next call does it */
+		ExecReScan(outerPlanState(node));
 }
 
 constexpr CustomExecMethods kRangeSwitchExecution = [] {

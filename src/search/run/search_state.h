@@ -61,11 +61,16 @@ inline bool is_farther(const FilteredRow &a, const FilteredRow &b)
 	return a.rank != b.rank ? a.rank > b.rank : pg::row_at(a.tid) > pg::row_at(b.tid);
 }
 
-/* Searches that share a quota end early if they have found more rows, or if a sample says that they would. */
-struct RowQuota {
-	double rows, taken;
+/* Another plan for the statement, which runs in turns with a search (range_switch.h). */
+class RivalPlan {
+public:
+	/* Says that the search has spent as much again as testing so many rows of the table costs. It may run any code. */
+	virtual void take_turn(double rows) = 0;
 
-	bool is_exceeded() const { return taken > rows; }
+	bool has_won = false; /* nobody needs the rows of the search any more */
+
+protected:
+	~RivalPlan() = default;
 };
 
 struct SearchPlan {
@@ -76,9 +81,9 @@ struct SearchPlan {
 	ExprState *filter;    /* those that not all rows of the index pass; null: there are none */
 	ExprState *rest;      /* those that the bitmap leaves; null: none */
 	ExprState *on_result; /* a bound on the distance, which `filter` lacks; or null */
-	RowQuota *quota;      /* or null */
+	RivalPlan *rival;     /* or null */
 
-	bool is_called_off() const { return quota != nullptr && quota->is_exceeded(); }
+	bool is_called_off() const { return rival != nullptr && rival->has_won; }
 };
 
 /* The rows that may pass, by other indexes. */

@@ -310,9 +310,6 @@ void take_query(VectorScanState *state)
 	search->query.estimates = estimates;
 	search->query.spec = state->plan.spec;
 	take_limit(state);
-	constexpr double kFirstRowsOfQuota = 40; /* without a limit, all rows would be one batch */
-	if (state->search.plan.quota != nullptr)
-		search->query.estimates.limit = kFirstRowsOfQuota;
 	if (state->bound != nullptr)
 		take_range(state);
 	if (!state->lists.is_empty())
@@ -370,8 +367,6 @@ TupleTableSlot *next_row(ScanState *node)
 		report_rejected(state);
 	if (!found)
 		return ExecClearTuple(slot);
-	if (state->search.plan.quota != nullptr)
-		state->search.plan.quota->taken++;
 	hold_order(state->search.returned);
 	provide_distance(state, slot);
 	return slot;
@@ -571,12 +566,13 @@ bool drops_late_rows(PlanState *node)
 	return reinterpret_cast<VectorScanState *>(node)->search.query.drops_late_rows;
 }
 
-bool give_quota(PlanState *node, RowQuota *quota)
+bool give_rival(PlanState *node, const Bitmapset *relations, RivalPlan *rival)
 {
 	auto *state = reinterpret_cast<VectorScanState *>(node);
-	if (!IsA(node, CustomScanState) || state->css.methods != &exec_methods || !state->plan.may_be_loose)
+	if (!IsA(node, CustomScanState) || state->css.methods != &exec_methods || state->plan.spec.ordered ||
+		!bms_is_member(static_cast<int>(plan_of(&state->css)->scan.scanrelid), relations))
 		return false;
-	state->search.plan.quota = quota;
+	state->search.plan.rival = rival;
 	return true;
 }
 

@@ -41,11 +41,10 @@ constexpr int kNoQual = -1;
 
 struct ScanFacts {
 	Oid index;
-	bool inverted;     /* else it is an hnsw index */
-	bool examples;     /* the query is a vecquery */
-	bool by_cosine;    /* see DistanceForm */
-	bool guarded;      /* rows are hidden from the query: nothing may tell where they lie */
-	bool may_be_loose; /* see SearchGoal */
+	bool inverted;  /* else it is an hnsw index */
+	bool examples;  /* the query is a vecquery */
+	bool by_cosine; /* see DistanceForm */
+	bool guarded;   /* rows are hidden from the query: nothing may tell where they lie */
 	FilterEstimates estimates;
 	double matches_without_lists; /* if some quals have lists: the rows that pass the others */
 	SearchSpec spec;
@@ -75,9 +74,8 @@ NullableDatum bound_first_row(PlanState *node, AttrNumber column, int merged);
 /* After the first row: whether the order must be strict. */
 bool drops_late_rows(PlanState *node);
 
-/* For range_switch.h, before the first row. False unless the node searches within a bound that the planner could not
- * judge. */
-bool give_quota(PlanState *node, RowQuota *quota);
+/* Before the first row. False unless the node is a search of one of the relations, without an order. */
+bool give_rival(PlanState *node, const Bitmapset *relations, RivalPlan *rival);
 
 /* Makes the node known to readers of serialized plans. Once, from _PG_init. */
 void register_vector_scan();
