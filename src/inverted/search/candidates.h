@@ -55,6 +55,7 @@ public:
 
 	/* Roughly the nanoseconds that measuring a row takes. */
 	double measuring_cost() const;
+	bool has_texts() const { return is_text(meta_.kind()); }
 
 	/* Scores the pending rows. Calling it again rewinds the stream. The stream sets
 	 * only_common, include_killed and memory_limit itself. */

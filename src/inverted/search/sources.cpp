@@ -42,11 +42,12 @@ candidates::IndexCosts costs_of_max_sim(double entries, double k)
 
 candidates::IndexCosts postings_costs(const CandidateStream &stream, double k)
 {
-	constexpr double kPosting = 3, kEntry = 400;
+	constexpr double kOfVector = 3, kOfText = 7, kEntry = 400;
+	const double posting = stream.has_texts() ? kOfText : kOfVector;
 	const auto postings = static_cast<double>(stream.postings());
-	candidates::IndexCosts costs = {.start = postings * kPosting, .entry = kEntry, .needed = k};
+	candidates::IndexCosts costs = {.start = postings * posting, .entry = kEntry, .needed = k};
 	costs.match = costs.distance = costs.per.distance = stream.measuring_cost();
-	costs.per.posting = kPosting;
+	costs.per.posting = posting;
 	if (stream.operand() != OverlapOperand::kOther)
 		costs.reach = postings;
 	return costs;

@@ -175,8 +175,13 @@ void allow_lookups_at(const FromLevel &level)
 	}
 	if (query->hasSubLinks && query->jointree != nullptr && query->jointree->quals != nullptr)
 		allow_lookups_in(query->jointree->quals, false, level);
-	if (query->hasSubLinks || query->cteList != NIL)
-		pg::walk_query(query, find_searches, nullptr, QTW_IGNORE_RANGE_TABLE);
+	foreach (cell, query->cteList) {
+		const auto *with = lfirst_node(CommonTableExpr, cell);
+		const bool is_inlined = with->cterefcount == 1 && with->ctematerialized != CTEMaterializeAlways;
+		allow_lookups_at({castNode(Query, with->ctequery), is_inlined ? &level : nullptr});
+	}
+	if (query->hasSubLinks)
+		pg::walk_query(query, find_searches, nullptr, QTW_IGNORE_RANGE_TABLE | QTW_IGNORE_CTE_SUBQUERIES);
 }
 
 bool find_searches(Node *node, void *context)

@@ -169,12 +169,16 @@ bool Chooser::try_listing()
 	return true;
 }
 
-/* Under a bound, a row that fails may still match the filter. Each hit then lies within the walk's reach. */
+/* Under a bound, a row that fails may still match the filter. Each hit then lies within the walk's reach. Only
+ * postings know that reach beforehand, so that few hits mean few matches. */
 void Chooser::believe_sample()
 {
 	const double rows = listing_ ? known_.members : known_.rows;
 	const double matches = sample_.correct(known_.matches, rows);
 	known_.matches = situation_.narrowed ? std::max(matches, known_.matches) : matches;
+	if (const double reached = std::min(situation_.index.reach / known_.nodes, 1.0);
+		listing_ && reached > 0 && std::isfinite(situation_.index.reach))
+		known_.matches = std::min(known_.matches, sample_.correct(known_.matches * reached, rows) / reached);
 	if (has_bitmap())
 		known_.members = std::max(known_.members, known_.matches);
 	if (sample_.hits >= kTellingHits)
@@ -230,6 +234,15 @@ bool Chooser::is_forced() const
 	if (forced == Strategy::kSteered || forced == Strategy::kExact)
 		return has_bitmap();
 	return situation_.forced != kChooseStrategy && (forced != Strategy::kAmong || !std::isinf(situation_.index.among));
+}
+
+void Chooser::expect_members(double share)
+{
+	if (listing_ || is_forced())
+		return;
+	known_.members = std::max(share * known_.rows, 1.0);
+	known_.matches = std::min(known_.matches, known_.members);
+	failed_budget_ = next_turn_ = 0;
 }
 
 void Chooser::give_up()

@@ -128,6 +128,8 @@ public:
 	void begin(const Situation &situation, double work);
 	/* Gives the table its turn. `found` are the walk's matches. False if the walk must stop for strategy(). */
 	bool lets_walk(double work, double found);
+	/* The keys of the bitmap have become known. They give this share of the rows, and earlier failures say nothing. */
+	void expect_members(double share);
 	/* Chooses an exact strategy, after a walk that could not find all rows. */
 	void give_up();
 

@@ -54,7 +54,7 @@ namespace {
 constexpr double kFirstFetch = 512;
 constexpr double kFetchGrowth = 4, kKeysPerLookup = 16;
 /* A row that only a join rejects has been measured and returned. */
-constexpr double kLookupsPerJoinedRow = 2;
+constexpr double kLookupsPerJoinedRow = 5;
 
 /* An execution has no place for an extension's state. So these are listed until their execution's memory is freed. */
 struct SharedList {
@@ -79,14 +79,13 @@ FetchedKeys *create_keys(const EState *execution)
 	return new (MemoryContextAlloc(execution->es_query_cxt, sizeof(FetchedKeys))) FetchedKeys{.memory = memory};
 }
 
-/* The planner's unit stands for four times as much CPU in a scan of a table as in reads at random. */
+/* The planner's unit stands for several times as much CPU in a scan of a table as in reads at random. */
 Cost uncounted_cost(const Plan *plan)
 {
 	check_stack_depth();
 	if (plan == nullptr)
 		return 0;
-	return IsA(plan, SeqScan) ? 3 * plan->total_cost
-							  : uncounted_cost(outerPlan(plan)) + uncounted_cost(innerPlan(plan));
+	return IsA(plan, SeqScan) ? plan->total_cost : uncounted_cost(outerPlan(plan)) + uncounted_cost(innerPlan(plan));
 }
 
 } /* namespace */

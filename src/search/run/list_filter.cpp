@@ -316,6 +316,15 @@ bool ListFilter::lets_all_pass() const
 	return false;
 }
 
+bool ListFilter::lacks_keys() const
+{
+	ListCell *cell;
+	foreach (cell, terms_)
+		if (const KeyList *keys = filter_node_at(cell).keys; keys != nullptr && keys->fetch_cost(1) > 0)
+			return true;
+	return false;
+}
+
 double ListFilter::share(const ExpectedRows &rows) const
 {
 	FilterNode all = {};

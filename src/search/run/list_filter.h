@@ -66,6 +66,8 @@ public:
 	bool rescan() const;
 	/* See KeyList. */
 	bool lets_all_pass() const;
+	/* Whether a list still looks its keys up one by one. */
+	bool lacks_keys() const;
 
 	/* The rest may fetch lists and evaluate fixed terms. */
 

@@ -66,9 +66,9 @@ candidates::Stop PostingsMethod::walk()
 	postings::SearchOptions options;
 	options.max_distance = scope_.max_distance;
 	if (search_.strategy == Strategy::kSteered) {
-		options.context = search_.bitmap.members;
-		options.accept = [](void *members, postings::Row row) {
-			return static_cast<const pg::FilterRows *>(members)->may_have(pg::row_at(row.block, row.offset));
+		options.context = search_.table;
+		options.accept = [](void *table, postings::Row row) {
+			return static_cast<const FilteredTable *>(table)->may_pass(pg::tid_at(pg::row_at(row.block, row.offset)));
 		};
 		options.accepted_share = std::min(std::max(chooser.known().members, 1.0) / chooser.known().nodes, 1.0);
 	}

@@ -33,7 +33,9 @@ FilterEstimates estimates_for_today(const FilteredSearch &search)
 
 } /* namespace */
 
-Race::Race(FilteredSearch &search) : chooser(estimates_for_today(search), *this), search_(search), before_(search.stats)
+Race::Race(FilteredSearch &search)
+	: chooser(estimates_for_today(search), *this), search_(search), before_(search.stats),
+	  lacks_keys_(search.bitmap.lists->lacks_keys())
 {
 	pg_prng_seed(&search.table->random, 0);
 }
@@ -75,6 +77,13 @@ void Race::begin(const WalkOffer &offer)
 bool Race::is_spent(const candidates::Effort &effort)
 {
 	const Situation &situation = chooser.situation();
+	const PlanBitmap &bitmap = search_.bitmap;
+	if (lacks_keys_ && bitmap.plans != NIL && !bitmap.lists->lacks_keys()) {
+		lacks_keys_ = false;
+		chooser.expect_members(
+			bitmap.lists->size_of(static_cast<PlanState *>(linitial(bitmap.plans)), search_.query.estimates.rows)
+				.members);
+	}
 	const double uncounted = static_cast<double>(effort.uncounted_nodes) * situation.index.per.node;
 	if (yields_before(uncounted) ||
 		!chooser.lets_walk(work(situation.index, situation.table.fetch) + uncounted, effort.found))

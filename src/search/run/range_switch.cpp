@@ -27,8 +27,8 @@ struct OrderedRival final : RivalPlan {
 
 	void take_turn(double rows) override
 	{
-		constexpr double kGrowth = 2.5, kShare = 0.7, kLeastReward = 64;
-		earned += rows * kShare;
+		constexpr double kGrowth = 2.5, kLeastReward = 64;
+		earned += rows;
 		if (has_won || earned < kGrowth * tried)
 			return;
 		left = tried = earned;
@@ -42,7 +42,7 @@ struct OrderedRival final : RivalPlan {
 			if (!has_ended)
 				tuplestore_puttupleslot(first_rows, row);
 			if (left >= 0) /* a turn that finds rows is likely to win */
-				left += std::fmax(earned / wanted, kLeastReward);
+				left += std::fmax(2 * earned / wanted, kLeastReward);
 		}
 		MemoryContextSwitchTo(caller);
 		has_won = std::exchange(left, HUGE_VAL) >= 0;
@@ -125,7 +125,7 @@ void find_rival_searches(PlanState *node, const Bitmapset *relations, RangeSwitc
 
 TupleTableSlot *exec_range_switch(CustomScanState *node)
 {
-	constexpr double kFirstRows = 64, kFirstPerWanted = 3, kMostFirstRows = 256;
+	constexpr double kFirstRows = 48, kFirstPerWanted = 2, kMostFirstRows = 200;
 	auto &state = *reinterpret_cast<RangeSwitchState *>(node);
 	OrderedRival &rival = *state.rival;
 	state.has_run = true;

@@ -29,7 +29,7 @@ public:
 	 * scans grow with the root of the rows. */
 	double worth_in_lookups(const FilterEstimates &estimates) const override
 	{
-		constexpr double kPerResult = 16, kPerRoot = 1.5;
+		constexpr double kPerResult = 10, kPerRoot = 0.7;
 		return estimates.limit > 0 ? kPerResult * estimates.limit + kPerRoot * std::sqrt(estimates.nodes) : 0;
 	}
 	void explain(ExplainState *es) const override;
