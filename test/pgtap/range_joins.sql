@@ -27,6 +27,14 @@ BEGIN
 	plan := jsonb_path_query_first(plan, 'strict $.** ? (@.Index == "near")');
 	RETURN (CASE WHEN bitmap IS NULL THEN plan WHEN plan #>> '{Plans,0,Index Name}' = bitmap THEN plan #> '{Plans,0}' END -> counter)::numeric;
 END $$;
+CREATE SEQUENCE calls;
+CREATE FUNCTION is_counted(int) RETURNS bool STABLE LANGUAGE plpgsql AS $$ BEGIN RETURN nextval('calls') > 0; END $$;
+GRANT ALL ON calls TO PUBLIC;
+CREATE FUNCTION calls_of(statement text) RETURNS int BEGIN ATOMIC
+	SELECT setval('calls', 1);
+	SELECT result(statement);
+	SELECT currval('calls');
+END;
 CREATE FUNCTION pages_read(statement text) RETURNS int LANGUAGE plpgsql AS $$
 DECLARE
 	before bigint := (SELECT pg_stat_get_xact_blocks_fetched('spot'::regclass));
@@ -75,6 +83,11 @@ BEGIN
 
 	RETURN NEXT cmp_ok(pages_read(format('SELECT id FROM spot WHERE v <-> %L < 0.1 ORDER BY id DESC LIMIT 1', query)), '<', 300,
 		method || ' does not count on an early end of the other order');
+	RETURN QUERY SELECT cmp_ok(pages_read(format('SELECT id FROM spot WHERE v <-> %L < 2 AND id + 0 < 1700 ORDER BY id %s', query, ending)),
+		'<', 900, method || ' does not stop the search for too few rows under ' || ending)
+	FROM unnest(ARRAY['LIMIT (SELECT 20)', 'FETCH FIRST 12 ROWS WITH TIES']) ending;
+	RETURN NEXT cmp_ok(pages_read(format('SELECT b.tenant FROM spot a JOIN spot b ON b.id = a.topic + 23000
+		WHERE a.v <-> %L < (SELECT 20) ORDER BY a.id LIMIT 20', query)), '<', 300, method || ' keeps the index of a join');
 	PREPARE latest (vector, float8) AS SELECT id FROM spot WHERE v <-> $1 < $2 ORDER BY id DESC LIMIT 20;
 	PREPARE picked (vector, float8) AS SELECT id FROM spot JOIN pick USING (id) WHERE v <-> $1 < $2;
 	RETURN QUERY SELECT is(count(work(format('EXECUTE %s (%L, 20)', name, query), 'Searches')), 0::bigint,
@@ -97,6 +110,12 @@ BEGIN
 	SET ROLE spot_reader;
 	RETURN NEXT lives_ok(format('EXPLAIN ' || latest, query, 20), method || ' samples no policy that can fail');
 	RESET ROLE;
+	ALTER POLICY seen ON spot USING (is_counted(id));
+	SET ROLE spot_reader;
+	RETURN NEXT cmp_ok(calls_of(statement), '<', 4 * calls_of(replace(statement, 'BY id', 'BY id + 0')) + 10,
+		method || ' calls a dear policy little more than the search alone does')
+	FROM format(latest, query, 0.1) statement;
+	RESET ROLE;
 	-- The planner may not sample this policy, so the statement chooses its plan while it runs.
 	ALTER POLICY seen ON spot USING (tenant IN (SELECT generate_series(1, 400)));
 	SET ROLE spot_reader;
@@ -106,6 +125,8 @@ BEGIN
 	FROM unnest(ARRAY[0.1, 2, tenth, half, 20]) bound, unnest(ARRAY[
 		latest,
 		latest || ' OFFSET 3',
+		replace(latest, '20', '(SELECT 20)'),
+		replace(latest, 'LIMIT 20', 'FETCH FIRST 20 ROWS WITH TIES'),
 		'SELECT id FROM spot WHERE v <-> %L < %s AND tenant = ANY (ARRAY(SELECT generate_series(1, 300))) ORDER BY id LIMIT 5',
 		'SELECT a.id FROM spot a JOIN spot b ON b.id = a.topic WHERE a.v <-> %L < %s ORDER BY a.id LIMIT 5']) form,
 		format(form, query, bound) statement;

@@ -6,12 +6,15 @@
 #include "search/plan/range_switch_path.h"
 
 extern "C" {
-#include "optimizer/paths.h"
+#include "catalog/pg_type_d.h"
+#include "nodes/makefuncs.h"
+#include "optimizer/clauses.h"
+#include "optimizer/pathnode.h"
 }
 
 #include "search/plan/query_level.h"
+#include "search/plan/rows_wanted.h"
 #include "search/plan/vector_plan.h"
-#include "search/run/plan_numbers.h"
 #include "search/run/range_switch.h"
 
 namespace vecext::search {
@@ -23,14 +26,22 @@ const Path *without_projection(const Path *path)
 	return IsA(path, ProjectionPath) ? reinterpret_cast<const ProjectionPath *>(path)->subpath : path;
 }
 
-/* The relations whose scan gives a path its order. */
+/* The relations whose scan gives a path its order. Null if a join has work that the scan's budget would not bound. */
 Relids leading_relations(const Path *path)
 {
 	path = without_projection(path);
 	if (IsA(path, IncrementalSortPath))
 		return leading_relations(reinterpret_cast<const SortPath *>(path)->subpath);
-	if (IsA(path, NestPath) || IsA(path, MergePath))
-		return leading_relations(reinterpret_cast<const JoinPath *>(path)->outerjoinpath);
+	if (IsA(path, NestPath) || IsA(path, MergePath)) {
+		constexpr double kFewRows = 16;
+		const auto *join = reinterpret_cast<const JoinPath *>(path);
+		const auto *merge = reinterpret_cast<const MergePath *>(path);
+		const bool is_bounded = IsA(path, MergePath) ? merge->outersortkeys == NIL && merge->innersortkeys == NIL
+													 : join->innerjoinpath->param_info != nullptr ||
+														   (IsA(join->innerjoinpath, MaterialPath) &&
+															join->innerjoinpath->rows <= kFewRows);
+		return is_bounded ? leading_relations(join->outerjoinpath) : nullptr;
+	}
 	return IsA(path, IndexPath) || IsA(path, AppendPath) || IsA(path, MergeAppendPath) ? path->parent->relids : nullptr;
 }
 
@@ -58,7 +69,7 @@ Plan *plan_range_switch(PlannerInfo * /*root*/, RelOptInfo * /*rel*/, CustomPath
 	scan->scan.plan.lefttree = static_cast<Plan *>(linitial(inputs));
 	scan->scan.plan.righttree = static_cast<Plan *>(lsecond(inputs));
 	scan->custom_scan_tlist = static_cast<List *>(copyObjectImpl(columns));
-	scan->custom_private = path->custom_private;
+	scan->custom_exprs = static_cast<List *>(copyObjectImpl(path->custom_private));
 	scan->methods = &range_switch_methods;
 	return &scan->scan.plan;
 }
@@ -69,14 +80,21 @@ const CustomPathMethods kRangeSwitchPath = {"Vector Switch", plan_range_switch, 
 
 void add_range_switch(PlannerInfo *root, const RelOptInfo *input, RelOptInfo *ordered)
 {
-	const bool is_limited = root->tuple_fraction >= 1 || has_limit(root->parse);
-	if (!is_limited || root->rowMarks != NIL || IS_UPPER_REL(input) || list_length(ordered->pathlist) < 2)
+	if (root->rowMarks != NIL || IS_UPPER_REL(input) || list_length(ordered->pathlist) < 2)
 		return;
 	auto *sorted = static_cast<Path *>(linitial(ordered->pathlist));
-	Path *streamed = get_cheapest_path_for_pathkeys(ordered->pathlist, NIL, nullptr, STARTUP_COST, false);
-	if (!IsA(without_projection(sorted), SortPath) || !can_race(root, leading_relations(streamed)))
+	if (!IsA(without_projection(sorted), SortPath))
 		return;
-	constexpr double kUsualLimit = 10;
+	constexpr double kEarlyEnd = 0.1;
+	Path *streamed = nullptr;
+	ListCell *cell = nullptr;
+	foreach (cell, ordered->pathlist)
+		if (auto *path = static_cast<Path *>(lfirst(cell));
+			can_race(root, leading_relations(path)) &&
+			(streamed == nullptr || compare_fractional_path_costs(path, streamed, kEarlyEnd) < 0))
+			streamed = path;
+	if (streamed == nullptr || !reads_first_rows(root))
+		return;
 	CustomPath *custom = makeNode(CustomPath);
 	custom->path = *sorted;
 	custom->path.type = T_CustomPath;
@@ -84,7 +102,11 @@ void add_range_switch(PlannerInfo *root, const RelOptInfo *input, RelOptInfo *or
 	custom->path.parent = ordered;
 	custom->path.parallel_safe &= streamed->parallel_safe;
 	custom->custom_paths = list_make2(sorted, streamed);
-	custom->custom_private = list_make1(make_number(root->tuple_fraction >= 1 ? root->tuple_fraction : kUsualLimit));
+	custom->custom_private = list_copy(counts_of_limit(root));
+	if (root->parse->limitOption == LIMIT_OPTION_WITH_TIES) /* one more row shows where the ties end */
+		custom->custom_private = lappend(custom->custom_private, makeConst(INT8OID, -1, InvalidOid, sizeof(int64),
+																		   Int64GetDatum(1), false, FLOAT8PASSBYVAL));
+	custom->path.parallel_safe &= is_parallel_safe(root, reinterpret_cast<Node *>(custom->custom_private));
 	custom->methods = &kRangeSwitchPath;
 	ordered->pathlist = list_make1(custom);
 }

@@ -101,8 +101,12 @@ bool Race::yields_before(double step)
 	if (rival == nullptr)
 		return false;
 	const Situation &situation = chooser.situation();
-	if (const double all = work(situation.index, situation.table.fetch) + step; all > offered_)
-		rival->take_turn((all - std::exchange(offered_, all)) / (situation.table.fetch + situation.index.distance));
+	double rows =
+		(work(situation.index, situation.table.fetch) + step) / (situation.table.fetch + situation.index.distance);
+	if (rival->has_dear_filter && !is_exact(chooser.strategy()))
+		rows = std::min(rows, static_cast<double>(search_.stats.rows_checked - before_.rows_checked));
+	if (rows > offered_)
+		rival->take_turn(rows - std::exchange(offered_, rows));
 	return rival->has_won;
 }
 

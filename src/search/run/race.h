@@ -34,7 +34,7 @@ private:
 	FilteredSearch &search_;
 	candidates::SearchStats before_; /* the query */
 	bool lacks_keys_;                /* at the last look */
-	double offered_ = 0;             /* the work that the rival was told of */
+	double offered_ = 0;             /* the rows that the rival was told of */
 	ArenaVector<pg::Row> some_members_;
 };
 

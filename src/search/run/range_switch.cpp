@@ -11,7 +11,7 @@ extern "C" {
 #include "utils/tuplestore.h"
 }
 
-#include "search/run/plan_numbers.h"
+#include "search/run/reorder.h"
 
 namespace vecext::search {
 
@@ -24,6 +24,17 @@ struct OrderedRival final : RivalPlan {
 	bool has_ended = false;       /* with those */
 	double earned = 0, tried = 0; /* budgets, in rows of the table */
 	double left = 0;              /* of the current budget; negative if it has cut a scan short */
+	List *changed_hashes = NIL;   /* the PlanStates of hashed subplans whose parameters change between rescans */
+
+	/* Each plan has its own hash table of a subquery, but only the first to run it would see the change. */
+	void renew_hashes() const
+	{
+		ListCell *cell = nullptr;
+		foreach (cell, changed_hashes) {
+			auto *subquery = static_cast<PlanState *>(lfirst(cell));
+			UpdateChangedParamSet(subquery, subquery->plan->extParam);
+		}
+	}
 
 	void take_turn(double rows) override
 	{
@@ -34,6 +45,7 @@ struct OrderedRival final : RivalPlan {
 		left = tried = earned;
 		MemoryContext caller = MemoryContextSwitchTo(plan->state->es_query_cxt);
 		ExecReScan(plan);
+		renew_hashes();
 		tuplestore_clear(first_rows);
 		has_ended = false;
 		while (!has_ended && left >= 0 && static_cast<double>(tuplestore_tuple_count(first_rows)) < wanted) {
@@ -44,6 +56,7 @@ struct OrderedRival final : RivalPlan {
 			if (left >= 0) /* a turn that finds rows is likely to win */
 				left += std::fmax(2 * earned / wanted, kLeastReward);
 		}
+		renew_hashes();
 		MemoryContextSwitchTo(caller);
 		has_won = std::exchange(left, HUGE_VAL) >= 0;
 	}
@@ -54,7 +67,8 @@ struct RangeSwitchState {
 	OrderedRival *rival;
 	List *searches; /* that it can call off */
 	TupleTableSlot *stored;
-	bool has_run, has_begun; /* ever, and since the last rescan */
+	List *counts;
+	bool has_begun;
 };
 
 /* A scan loops until a row passes its quals. To be stopped, it must leave them and its projection to exec_within_budget(). */
@@ -128,9 +142,11 @@ TupleTableSlot *exec_range_switch(CustomScanState *node)
 	constexpr double kFirstRows = 48, kFirstPerWanted = 2, kMostFirstRows = 200;
 	auto &state = *reinterpret_cast<RangeSwitchState *>(node);
 	OrderedRival &rival = *state.rival;
-	state.has_run = true;
-	if (!std::exchange(state.has_begun, true))
-		rival.take_turn(std::fmin(kFirstRows + kFirstPerWanted * rival.wanted, kMostFirstRows));
+	if (!std::exchange(state.has_begun, true)) {
+		rival.wanted = sum_of_counts(state.counts, node->ss.ps.ps_ExprContext);
+		rival.take_turn(rival.has_dear_filter ? 1
+											  : std::fmin(kFirstRows + kFirstPerWanted * rival.wanted, kMostFirstRows));
+	}
 	TupleTableSlot *row = rival.has_won ? nullptr : ExecProcNode(outerPlanState(node));
 	if (rival.has_won && tuplestore_gettupleslot(rival.first_rows, true, false, state.stored))
 		row = state.stored;
@@ -149,7 +165,7 @@ void begin_range_switch(CustomScanState *node, EState *estate, int flags)
 	state.stored = ExecInitExtraTupleSlot(estate, ExecGetResultType(innerPlanState(node)), &TTSOpsMinimalTuple);
 	state.rival = candidates::create<OrderedRival>();
 	state.rival->plan = innerPlanState(node);
-	state.rival->wanted = number_at(plan->custom_private, 0);
+	state.counts = ExecInitExprList(plan->custom_exprs, &node->ss.ps);
 	state.rival->first_rows = tuplestore_begin_heap(false, false, work_mem);
 	Bitmapset *relations = nullptr;
 	give_budget(innerPlanState(node), state.rival, &relations);
@@ -163,31 +179,32 @@ void end_range_switch(CustomScanState *node)
 	ExecEndNode(innerPlanState(node));
 }
 
-bool has_changed_hash(PlanState *node, void *changed)
+bool find_changed_hashes(PlanState *node, void *context)
 {
+	const auto &state = *static_cast<RangeSwitchState *>(context);
 	ListCell *cell = nullptr;
 	foreach (cell, node->subPlan)
 		if (const auto *subplan = lfirst_node(SubPlanState, cell);
-			subplan->subplan->useHashTable &&
-			bms_overlap(subplan->planstate->plan->extParam, static_cast<Bitmapset *>(changed)))
-			return true;
-	return pg::walk_plan_state(node, has_changed_hash, changed);
+			subplan->subplan->useHashTable && bms_overlap(subplan->planstate->plan->extParam, state.css.ss.ps.chgParam))
+			state.rival->changed_hashes = list_append_unique_ptr(state.rival->changed_hashes, subplan->planstate);
+	return pg::walk_plan_state(node, find_changed_hashes, context);
 }
 
-/* In two cases the last winner stays, by an infinite budget or none. A join may have kept the rows of a search that was
- * called off, unless a parameter of that search has changed. And of two plans that hash one subquery, only the first to
- * run it would see that its parameters have changed. */
+/* A join may have kept the rows of a search that was called off, unless a parameter of that search has changed. The
+ * inner plan then stays, by an infinite budget. */
 void rescan_range_switch(CustomScanState *node)
 {
 	auto &state = *reinterpret_cast<RangeSwitchState *>(node);
 	OrderedRival &rival = *state.rival;
-	Bitmapset *changed = node->ss.ps.chgParam;
-	bool stays = state.has_run && has_changed_hash(&node->ss.ps, changed);
+	MemoryContext caller = MemoryContextSwitchTo(node->ss.ps.state->es_query_cxt);
+	find_changed_hashes(&node->ss.ps, &state);
+	MemoryContextSwitchTo(caller);
+	bool stays = std::isinf(rival.earned);
 	ListCell *cell = nullptr;
 	foreach (cell, state.searches)
-		stays |= rival.has_won && !bms_overlap(static_cast<PlanState *>(lfirst(cell))->plan->allParam, changed);
-	if (!std::isinf(rival.earned))
-		rival.earned = stays ? std::copysign(HUGE_VAL, rival.has_won ? 1 : -1) : 0;
+		stays |=
+			rival.has_won && !bms_overlap(static_cast<PlanState *>(lfirst(cell))->plan->allParam, node->ss.ps.chgParam);
+	rival.earned = stays ? HUGE_VAL : 0;
 	rival.tried = 0;
 	rival.has_won = state.has_begun = false;
 	if (outerPlanState(node)->chgParam == nullptr) /* else its next call does it */

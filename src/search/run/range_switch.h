@@ -3,7 +3,7 @@
  *
  * The outer plan searches within a bound and sorts. The inner one scans an index in the order that is wanted. It starts
  * again and again, with a budget of rows that grows with the work of the search. If it finds the first rows within a
- * budget, the search is called off. No row has left the sort by then. The number of those rows is in custom_private.
+ * budget, the search is called off. No row has left the sort by then. Its custom_exprs add up to those rows.
  */
 #pragma once
 

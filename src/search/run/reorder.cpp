@@ -55,21 +55,6 @@ ReorderPlan decode_reorder(const List *encoded)
 	};
 }
 
-double rows_to_sort(const ReorderState &state)
-{
-	double rows = 0;
-	ListCell *cell;
-	foreach (cell, state.counts) {
-		bool is_null = false;
-		const Datum count =
-			ExecEvalExprSwitchContext(static_cast<ExprState *>(lfirst(cell)), state.css.ss.ps.ps_ExprContext, &is_null);
-		if (is_null)
-			return std::numeric_limits<double>::infinity();
-		rows += static_cast<double>(DatumGetInt64(count));
-	}
-	return std::max(rows, 1.0);
-}
-
 /* A plan that has ended must not be asked again. */
 TupleTableSlot *next_input(ReorderState &state)
 {
@@ -125,7 +110,7 @@ void sort_first_rows(ReorderState &state)
 	state.first_rows =
 		tuplesort_begin_heap(state.stored->tts_tupleDescriptor, 1, &state.plan.key, &state.plan.sort_operator,
 							 &collation, &state.plan.nulls_first, work_mem, nullptr, TUPLESORT_NONE);
-	state.missing = rows_to_sort(state);
+	state.missing = sum_of_counts(state.counts, state.css.ss.ps.ps_ExprContext);
 	bool has_rows = false, was_late = false;
 	while (TupleTableSlot *row = state.missing > 0 || was_late ? next_input(state) : nullptr) {
 		CHECK_FOR_INTERRUPTS();
@@ -220,7 +205,7 @@ TupleTableSlot *exec_cutoff(CustomScanState *node)
 	constexpr double kGroupsPerKilobyte = 32;
 	auto &state = *reinterpret_cast<ReorderState *>(node);
 	if (std::exchange(state.stage, ReorderStage::kPassing) == ReorderStage::kUnread) {
-		const double wanted = rows_to_sort(state);
+		const double wanted = sum_of_counts(state.counts, state.css.ss.ps.ps_ExprContext);
 		state.missing = state.plan.keeps_all || wanted > work_mem * kGroupsPerKilobyte ? HUGE_VAL : wanted;
 	}
 	TupleTableSlot *row = state.missing > 0 || state.plan.key != 0 ? next_input(state) : nullptr;
@@ -296,6 +281,20 @@ Node *create_reorder(CustomScan *plan)
 
 const CustomScanMethods reorder_methods = {kReorderExecution.CustomName, create_reorder};
 const CustomScanMethods cutoff_methods = {kCutoffExecution.CustomName, create_reorder};
+
+double sum_of_counts(const List *counts, ExprContext *context)
+{
+	double rows = 0;
+	ListCell *cell;
+	foreach (cell, counts) {
+		bool is_null = false;
+		const Datum count = ExecEvalExprSwitchContext(static_cast<ExprState *>(lfirst(cell)), context, &is_null);
+		if (is_null)
+			return std::numeric_limits<double>::infinity();
+		rows += static_cast<double>(DatumGetInt64(count));
+	}
+	return std::max(rows, 1.0);
+}
 
 List *encode_reorder(const ReorderPlan &plan)
 {

@@ -31,6 +31,9 @@ struct ReorderPlan {
 	AttrNumber distance; /* only for a cutoff */
 };
 
+/* Of the ExprStates of such custom_exprs. It is infinite for all rows. */
+double sum_of_counts(const List *counts, ExprContext *context);
+
 List *encode_reorder(const ReorderPlan &plan);
 
 extern const CustomScanMethods reorder_methods, cutoff_methods;

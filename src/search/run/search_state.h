@@ -67,7 +67,8 @@ public:
 	/* Says that the search has spent as much again as testing so many rows of the table costs. It may run any code. */
 	virtual void take_turn(double rows) = 0;
 
-	bool has_won = false; /* nobody needs the rows of the search any more */
+	bool has_won = false;         /* nobody needs the rows of the search any more */
+	bool has_dear_filter = false; /* such as a procedural function, whose time nobody knows */
 
 protected:
 	~RivalPlan() = default;

@@ -572,7 +572,9 @@ bool give_rival(PlanState *node, const Bitmapset *relations, RivalPlan *rival)
 	if (!IsA(node, CustomScanState) || state->css.methods != &exec_methods || state->plan.spec.ordered ||
 		!bms_is_member(static_cast<int>(plan_of(&state->css)->scan.scanrelid), relations))
 		return false;
+	constexpr double kOperatorsOfProcedure = 100; /* its default COST */
 	state->search.plan.rival = rival;
+	rival->has_dear_filter |= state->plan.estimates.operators >= kOperatorsOfProcedure;
 	return true;
 }
 
