@@ -3,7 +3,7 @@
  */
 #include "postgres/charged_rows.h"
 
-#include <sys/ioctl.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 
@@ -13,26 +13,27 @@ namespace vecext::postgres {
 
 namespace {
 
-int unread_bytes(const PGconn *connection)
-{
-	int bytes = 0;
-	return ioctl(PQsocket(connection), FIONREAD, &bytes) == 0 ? bytes : 0;
-}
+thread_local uint64_t received_bytes = 0;
 
 } /* namespace */
 
-/* Bytes that arrive during a read hide as many that were taken. But libpq always has room for kLeastRead. */
+/* libpq does not tell how much it has read, and one call may empty the socket many times. It reads through recv(), also
+ * under TLS. So this program has its own recv(), which the dynamic linker prefers to the C library's. */
+[[gnu::visibility("default")]] ssize_t counting_recv(int socket, void *buffer, size_t size, int flags) __asm__("recv");
+
+ssize_t counting_recv(int socket, void *buffer, size_t size, int flags)
+{
+	const ssize_t bytes = recvfrom(socket, buffer, size, flags, nullptr, nullptr);
+	received_bytes += static_cast<uint64_t>(std::max<ssize_t>(bytes, 0));
+	return bytes;
+}
+
 bool ChargedRows::consume_input(PGconn *connection)
 {
-	constexpr uint64_t kUnmeasuredReads = 8; /* most results are whole by then */
-	constexpr int kLeastRead = 8192;
-	if (++reads_ <= kUnmeasuredReads)
-		return PQconsumeInput(connection) != 0;
-	const int before = unread_bytes(connection);
+	const uint64_t before = received_bytes;
 	if (PQconsumeInput(connection) == 0)
 		return false;
-	const int taken = before <= kLeastRead ? before : std::max(before - unread_bytes(connection), kLeastRead);
-	const uint64_t bytes = scheduling::kFoundCopies * static_cast<uint64_t>(taken);
+	const uint64_t bytes = scheduling::kFoundCopies * (received_bytes - before);
 	charged_ += bytes;
 	scheduling::charge_answer(bytes);
 	return true;

@@ -23,7 +23,7 @@ public:
 	size_t finish(const PGresult *result) const;
 
 private:
-	uint64_t reads_ = 0, charged_ = 0;
+	uint64_t charged_ = 0;
 };
 
 } /* namespace vecext::postgres */

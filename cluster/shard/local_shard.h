@@ -103,12 +103,12 @@ private:
 	void note_partial_indexes(std::map<std::string, std::string> definitions);
 	void note_scan(const VectorColumn &vector, const VectorSearch &search);
 
-	/* With writing_ held. */
-	void commit(const ShardSchema &schema, CommitQueue::Group group);
+	/* With writing_ held. A positive `patience` is how long each lock is awaited. */
+	void commit(const ShardSchema &schema, CommitQueue::Group group, std::chrono::milliseconds patience);
 	void record(size_t operations, const std::function<postgres::Result(postgres::Connection &)> &write);
 	void record_at_once(std::vector<postgres::Statement> &changes, postgres::Isolation isolation);
 	void record_under_locks(const ShardSchema &schema, CommitQueue::Group group,
-							std::span<const postgres::Statement> changes);
+							std::span<const postgres::Statement> changes, std::chrono::milliseconds patience);
 	void record_sql_writes();
 
 	std::shared_ptr<postgres::Pool> pool_;

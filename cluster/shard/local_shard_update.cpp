@@ -22,14 +22,20 @@
 
 namespace vecext::shard {
 
-/* An application's transaction may hold a row for long. Updates of other points go on between the attempts. */
+/* An application's transaction may hold a row for long. Updates of other points go on between the attempts. Those
+ * wait for an update by filter anyway. So its attempts keep their locks ever longer, or steady writers would starve it. */
 UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until)
 {
 	const Columns columns = schema.columns();
 	const UpdateRequest request{{}, columns, operation};
 	const LeaderCall call{.deadline = begin_until};
 	UpdateOutcome outcome;
+	constexpr std::chrono::milliseconds kFirstPatience{400}, kMostPatience{3200};
+	std::chrono::milliseconds next_patience{0};
 	const auto attempt = [&] {
+		const auto patience = std::min(next_patience, std::chrono::floor<std::chrono::milliseconds>(begin_until - Time::clock::now()));
+		if (model::selects_by_filter(operation))
+			next_patience = std::clamp(2 * next_patience, kFirstPatience, kMostPatience);
 		CommitQueue::Member own(queue_, request, call);
 		while (!own.outcome.operation && own.await_turn(begin_until)) {
 			const std::unique_lock lock(writing_, begin_until);
@@ -38,7 +44,7 @@ UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateO
 			const auto group =
 				own.gather([&](const CommitQueue::Member &next) { return next.request.known == columns; });
 			try {
-				commit(schema, group);
+				commit(schema, group, patience);
 			} catch (const model::Error &error) {
 				if (group.size() == 1 && error.sqlstate() != kOutdatedOperation)
 					throw;
@@ -49,7 +55,7 @@ UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateO
 	return postgres::retry_on_lock(begin_until, attempt) ? outcome : UpdateOutcome();
 }
 
-void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group)
+void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group, std::chrono::milliseconds patience)
 {
 	postgres::StallWatch watch(*pool_, table_, CommitQueue::first_deadline(group));
 	const postgres::WantedWhile wanted([&] { return !watch.is_stalled(); });
@@ -73,13 +79,16 @@ void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group)
 				isolation = postgres::Isolation::kRepeatableRead;
 		}
 		try {
-			record_at_once(changes, isolation);
+			if (patience.count() > 0)
+				record_under_locks(schema, group, changes, patience);
+			else
+				record_at_once(changes, isolation);
 		} catch (const postgres::SqlError &error) {
 			if (error.sqlstate() != model::kConcurrentChange)
 				throw;
 			if (is_in_doubt_) /* the numbers are spent, so update() begins again */
 				return;
-			record_under_locks(schema, group, changes);
+			record_under_locks(schema, group, changes, patience);
 		}
 	} catch (const postgres::Unwanted &) {
 		throw postgres::StallWatch::timeout();
@@ -134,7 +143,7 @@ void LocalShard::record_at_once(std::vector<postgres::Statement> &changes, postg
 }
 
 void LocalShard::record_under_locks(const ShardSchema &schema, CommitQueue::Group group,
-									std::span<const postgres::Statement> changes)
+									std::span<const postgres::Statement> changes, std::chrono::milliseconds patience)
 {
 	std::vector<HeldPoints> points;
 	for (const CommitQueue::Member *member : group)
@@ -142,6 +151,8 @@ void LocalShard::record_under_locks(const ShardSchema &schema, CommitQueue::Grou
 	record(group.size(), [&](postgres::Connection &connection) {
 		const postgres::RollbackGuard guard(connection);
 		connection.command(begin_update_sql());
+		if (patience.count() > 0)
+			connection.command("SET LOCAL lock_timeout = " + std::to_string(patience.count()));
 		for (const HeldPoints &held : points)
 			held.lock(connection);
 		postgres::Result result = connection.execute_all(changes, model::kNoDeadline);

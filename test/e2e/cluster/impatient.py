@@ -271,6 +271,32 @@ def test_impatient_clients_of_a_node(single):
     play_seeds([single], lambda: None)
 
 
+def test_steady_sql_writers_do_not_starve_an_update_by_filter(single):
+    path, stop = "/collections/busy", threading.Event()
+    single.put(path, CONFIG)
+    single.put(f"{path}/points?wait=true", {"points": [{"id": i, "vector": {}} for i in range(1000)]})
+
+    def write(seed):
+        draw = random.Random(seed)
+        with psycopg.connect(single.conninfo) as sql:
+            while not stop.is_set():
+                sql.execute(f"UPDATE qdrant.busy SET payload = payload || '{{}}' WHERE id = {draw.randrange(1000)}")
+                stop.wait(draw.uniform(0.3, 0.7))
+                sql.commit()
+
+    with ThreadPoolExecutor(6) as pool:
+        writers = [pool.submit(write, FIRST_SEED + i) for i in range(6)]
+        try:
+            holders = "SELECT count(*) FROM pg_stat_activity WHERE state = 'idle in transaction'"
+            wait_until(lambda: int(single.psql(holders)) >= len(writers), "the writers' locks")
+            single.post(f"{path}/points/payload?wait=true&timeout=40", {"filter": {}, "payload": {"all": 1}})
+        finally:
+            stop.set()
+    for writer in writers:
+        writer.result()
+    same(int(single.psql("SELECT count(*) FROM qdrant.busy WHERE payload ? 'all'")), 1000)
+
+
 # A backend that was frozen misses its cancel too. Unlike a signal, a trigger can stop it at a chosen step.
 GATE = """CREATE TABLE gate AS SELECT false AS stops_newcomers; CREATE TABLE bar AS SELECT;
 CREATE FUNCTION wait_at_gate() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET lock_timeout = 0 AS $$

@@ -114,6 +114,7 @@ SHAPES = {
     "empty searches": partial(batch, {}),
     "examples": lambda size: post("wide/points/recommend", {"positive": [1] * (size // 100), "limit": 1}),
     "scroll": lambda size: scroll(size // 2000),
+    "long payloads": lambda size: scroll(size // 5000, "long"),
     "searches with vectors": lambda size: batch({"limit": 500, "with_vector": True}, size // 4000, "wide"),
     "searches with payloads": lambda size: batch({"with_payload": True}, size // 500),
     "groups": groups,
@@ -133,13 +134,15 @@ def limited(peer):
 
 
 def fill(node, **written):
-    for name, size in (("wide", DIMENSIONS), ("written", DIMENSIONS), ("small", 2), ("few", 2)):
+    for name, size in (("wide", DIMENSIONS), ("written", DIMENSIONS), ("small", 2), ("few", 2), ("long", 2)):
         config = {"vectors": {"size": size, "distance": "Dot"}} | NO_GRAPH
         node.put(f"/collections/{name}", config | (written if name in ("written", "small") else {}))
     scored = {"field_name": "t", "field_schema": {"type": "text", "scoring": True}}
     node.put("/collections/small/index?wait=true", scored)
     few = [{"id": i, "vector": [1, i], "payload": {"a": list(range(5000))}} for i in range(10)]
     node.put("/collections/few/points?wait=true", {"points": few})
+    all_succeed([upsert('"vector":{}', 32_000, "long")(node)])
+    all_succeed([post("long/points/payload", {"filter": {}, "payload": {"t": "x" * 500_000}})(node)])
     for first in range(0, POINTS, 1000):
         all_succeed([grpc_upsert(b"wide", field(4, 1, 1, VECTOR), range(first, first + 1000))(node)])
 
@@ -236,6 +239,10 @@ def test_what_cannot_fit_is_refused(nodes):
     for shape in ("one list of digits", "gRPC one list", "searches with vectors"):
         (answer,) = within_limit(nodes, shape, [SHAPES[shape](8 * MB)])
         assert TOO_LARGE in str(answer), answer
+
+
+def test_long_rows_are_charged_while_they_arrive(nodes):
+    served_or_refused(nodes, [("long payloads", 8 * MB)] * 4)
 
 
 def test_random_shapes(nodes):
