@@ -33,7 +33,8 @@ UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateO
 	constexpr std::chrono::milliseconds kFirstPatience{400}, kMostPatience{3200};
 	std::chrono::milliseconds next_patience{0};
 	const auto attempt = [&] {
-		const auto patience = std::min(next_patience, std::chrono::floor<std::chrono::milliseconds>(begin_until - Time::clock::now()));
+		const auto patience =
+			std::min(next_patience, std::chrono::floor<std::chrono::milliseconds>(begin_until - Time::clock::now()));
 		if (model::selects_by_filter(operation))
 			next_patience = std::clamp(2 * next_patience, kFirstPatience, kMostPatience);
 		CommitQueue::Member own(queue_, request, call);

@@ -280,9 +280,9 @@ def test_steady_sql_writers_do_not_starve_an_update_by_filter(single):
         draw = random.Random(seed)
         with psycopg.connect(single.conninfo) as sql:
             while not stop.is_set():
-                sql.execute(f"UPDATE qdrant.busy SET payload = payload || '{{}}' WHERE id = {draw.randrange(1000)}")
-                stop.wait(draw.uniform(0.3, 0.7))
-                sql.commit()
+                with contextlib.suppress(psycopg.errors.SerializationFailure), sql.transaction():
+                    sql.execute(f"UPDATE qdrant.busy SET payload = '{{}}' || payload WHERE id = {draw.randrange(1000)}")
+                    stop.wait(draw.uniform(0.5, 1))
 
     with ThreadPoolExecutor(6) as pool:
         writers = [pool.submit(write, FIRST_SEED + i) for i in range(6)]
