@@ -323,7 +323,7 @@ candidates::CandidateSource *GraphMethod::open_exact_source()
 	const FilterEstimates &known = chooser.known();
 	const double sought = std::min<double>(sought_, std::max(known.matches * known.reach / known.nodes, 1.0));
 	if (!can_use_bounds() || search_.bitmap.members->lossy_pages > 0 ||
-		(chooser.is_forced() ? known.members : known.matches) < kLeastMatchesPerSought * sought)
+		(chooser.is_forced() || query_.spec.ranged ? known.members : known.matches) < kLeastMatchesPerSought * sought)
 		return nullptr;
 	search_.table->set_filter(search_.plan.rest, search_.plan.quals);
 	return hnsw::open_listed_rows(index_, *search_.bitmap.members, coverage_.range,
