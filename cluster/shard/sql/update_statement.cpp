@@ -88,15 +88,13 @@ public:
 		add(vector.column, fmt::format("({})::{}", value, postgres::type_sql(column_type(vector))));
 	}
 
-	/* Images are compared, since 1.0 = 1 and -0 = 0. */
-	std::string images_differ_sql() const
+	/* Whether the row must be written. Images are compared, since 1.0 = 1 and -0 = 0. A row that another transaction
+	 * may hold is written too, so that the update waits for it. An upsert leaves its own id in xmax. */
+	std::string differ_sql() const
 	{
-		return fmt::format("record_image_ne(ROW({}), ROW({}))", fmt::join(stored_, ", "), fmt::join(values_, ", "));
+		return fmt::format("((t.xmax <> 0 AND t.xmax <> t.xmin) OR record_image_ne(ROW({}), ROW({})))",
+						   fmt::join(stored_, ", "), fmt::join(values_, ", "));
 	}
-
-	/* Whether the row must be written. A row that another transaction may hold is written too, so that the update waits
-	 * for it. An upsert leaves its own id in xmax. */
-	std::string differ_sql() const { return "((t.xmax <> 0 AND t.xmax <> t.xmin) OR " + images_differ_sql() + ")"; }
 
 private:
 	void add(const std::string &column, const std::string &value)
@@ -112,7 +110,6 @@ private:
 struct UpsertedRows {
 	std::string from;
 	std::vector<std::string> vectors; /* the value of each column of the schema */
-	bool is_single = false;
 };
 
 /* A single point goes without arrays, which saves PostgreSQL a tenth of its work. */
@@ -124,7 +121,6 @@ UpsertedRows upserted_rows(const ShardSchema &schema, const std::vector<const Po
 	items += ", " + (single ? parameters->add_jsonb(single->payload ? std::string_view(*single->payload) : "{}")
 							: payloads_sql(points, parameters));
 	UpsertedRows upserted;
-	upserted.is_single = single != nullptr;
 	for (const VectorColumn &vector : schema.vectors) {
 		VectorRows rows = single ? column_row(vector, find_vector(single->vectors, vector.name), parameters)
 								 : vector_rows(vector, points, parameters);
@@ -139,15 +135,13 @@ UpsertedRows upserted_rows(const ShardSchema &schema, const std::vector<const Po
 	return upserted;
 }
 
-/* Unchanged points are left out before the INSERT. ON CONFLICT would lock their rows, and so write their pages. For a
- * single point, that is cheaper than a second lookup. */
+/* Unchanged points are left out before the INSERT. ON CONFLICT would lock their rows, and so write their pages. */
 std::string upsert_text(const UpdateTarget &target, const model::UpsertPoints &upsert, const UpsertedRows &upserted,
 						const std::string &version, Parameters *parameters)
 {
-	const auto &[rows, vectors, is_single] = upserted;
+	const auto &[rows, vectors] = upserted;
 	std::string columns = "id, version, payload", values = "u.id, " + version + ", coalesce(u.payload, '{}')";
-	NewValues next, proposed;
-	proposed.add_payload("excluded.payload");
+	NewValues next;
 	next.add_payload("coalesce(u.payload, '{}')");
 	std::string replaced = raise_version_sql(version) + ", payload = coalesce(u.payload, '{}')";
 	std::string excluded = raise_version_sql("excluded.version") + ", payload = excluded.payload";
@@ -156,7 +150,6 @@ std::string upsert_text(const UpdateTarget &target, const model::UpsertPoints &u
 		columns += ", " + vector.column;
 		values += ", " + vectors[i];
 		next.add_vector(vector, vectors[i]);
-		proposed.add_vector(vector, "excluded." + vector.column);
 		replaced += ", " + vector.column + " = " + vectors[i];
 		excluded += ", " + vector.column + " = " + replacement_sql(vector.column, "excluded." + vector.column);
 	}
@@ -172,13 +165,8 @@ std::string upsert_text(const UpdateTarget &target, const model::UpsertPoints &u
 		return "UPDATE " + target.table + " AS t SET " + replaced + " FROM " + rows + " WHERE " + has_same_id() +
 			   " AND " + unless_applied(target, condition, parameters) + " AND " + next.differ_sql() +
 			   " RETURNING 0 AS added";
-	std::string changed;
-	if (is_single)
-		condition += " AND " + proposed.images_differ_sql();
-	else
-		changed = " WHERE (SELECT " + next.differ_sql() + " FROM " + target.table + " AS t WHERE " + has_same_id() +
-				  ") IS NOT FALSE";
-	return insert + changed + " ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " + condition +
+	return insert + " WHERE (SELECT " + next.differ_sql() + " FROM " + target.table + " AS t WHERE " + has_same_id() +
+		   ") IS NOT FALSE ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " + condition +
 		   " RETURNING (t.xmax = 0)::int AS added";
 }
 
