@@ -7,3 +7,5 @@ server_settings=(
 	jit_inline_above_cost=-1
 	jit_optimize_above_cost=-1
 )
+# A suite adds these to get the background work that users have by default, only sooner.
+background_work=(autovacuum=on autovacuum_naptime=1 vecext.measure_recall=on)

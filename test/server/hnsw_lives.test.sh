@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# hnsw_lives.test.sh: recall holds at every stage of a table's random life (test/compare/lives).
-# LIVES lists the seeds of the lives. In the long run they begin at SEED.
+# hnsw_lives.test.sh: an index stays good at every stage of a table's random life (test/compare/lives).
+# LIVES lists the lives: SEED for a tended one, hnsw:SEED or inverted:SEED for an untended one.
+# In the long run the seeds begin at SEED.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$(dirname "$0")/../harness/clients.sh"
 
@@ -18,6 +19,7 @@ embed_texts() {
 seeds="5 50 88 101 242 514" long=()
 if in_long_run "fresh lives, with large tables, real embeddings and targets of recall"; then
 	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)
+	for seed in $(seq "${SEED:-1}" $((${SEED:-1} + $(scaled 2) - 1))); do seeds+=" hnsw:$seed inverted:$seed"; done
 	if [ -z "${LIVES_EMBEDDINGS:-}" ]; then
 		python_client inference || skip_all "onnxruntime: $missing"
 		cached embeddings "$(declare -f embed_texts)" embed_texts || skip_all "embeddings: $missing"
@@ -27,10 +29,22 @@ fi
 read -ra lives <<<"${LIVES:-$seeds}"
 
 python_client python || skip_all "psycopg: $missing"
-server_start lives fsync=off
-sql "CREATE EXTENSION vecext"
 export PYTHONPATH=$repo/test/compare/postgres:$repo/test/e2e/python
-adopt lives "$client_dir/bin/python" "$repo/test/compare/lives/lives.py" --seeds "${lives[@]}" "${long[@]}" \
-	--restart "$harness/server.sh" as "$tap_work/lives" "$STAGE_BIN/pg_ctl" restart --silent --timeout=300 \
-	--pgdata="$(server_data lives)" --log="$(server_log lives)"
+
+# lead NAME PATTERN [SETTING...]: leads the lives whose names match, on a server of their own.
+lead() {
+	local name=$1 chosen
+	mapfile -t chosen < <(printf '%s\n' "${lives[@]}" | grep -E "$2")
+	[ ${#chosen[@]} != 0 ] || return 0
+	server_start "$name" fsync=off "${@:3}"
+	sql "CREATE EXTENSION vecext; CREATE EXTENSION pageinspect"
+	adopt "$name" "$client_dir/bin/python" "$repo/test/compare/lives/lives.py" --lives "${chosen[@]}" "${long[@]}" \
+		--log "$(server_log "$name")" \
+		--restart "$harness/server.sh" as "$tap_work/$name" "$STAGE_BIN/pg_ctl" restart --silent --timeout=300 \
+		--pgdata="$(server_data "$name")" --log="$(server_log "$name")"
+	server_stop "$name"
+}
+
+lead tended '^[^:]*$'
+lead untended : "${background_work[@]}"
 done_testing

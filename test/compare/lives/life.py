@@ -10,7 +10,7 @@ from choices import Choices
 from compare import SESSION
 from pgvector.psycopg import register_vector
 from tables import FLOAT_DISTANCES
-from vectors import Random, random_vectors
+from vectors import Random, Vectors, embeddings, mixtures, nested_clusters, noise, random_vectors
 
 LAYOUTS = ["", "layout = inline", "layout = plain", "layout = compact, exact = heap"]
 # In a short run nothing is left to a worker, so that a seed always gives the same graph.
@@ -24,20 +24,28 @@ class Life:
 
     def __init__(self, choices: Choices, random: Random, is_long: bool, restart_command: list[str]) -> None:
         self.choices, self.random, self.restart_command = choices, random, restart_command
-        self.vectors = random_vectors(choices, random, is_long)
+        self.vectors = self.random_vectors(is_long)
         self.values = self.vectors.values.copy()
         self.is_live = np.zeros(len(self.values), bool)
         self.arrived = 0
         self.disturbed = np.empty(0, int)  # the rows that the last local event happened around
         self.metric, self.operator, _ = choices.pick("metric", [d for d in FLOAT_DISTANCES if d[0] != "l1"])
+        self.draw_settings(is_long)
+        self.built_with = choices.pick("share before the index", [0, 0.3, 0.9])
+        self.events = self.random_events()
+
+    def draw_settings(self, is_long: bool) -> None:
+        choices = self.choices
         self.options = [choices.pick("layout", LAYOUTS, plain=0.5), choices.pick("merges", MERGES + [""] * is_long)]
         self.session = [*SESSION, "SET enable_seqscan = off", "SET enable_sort = off"]
         self.session.append(f"SET hnsw.debug_lean_copy = {choices.pick('lean copy', [False, True])}")
         self.target = choices.pick("target", [0, 0.9, 0.95, 0.99], plain=0.3) if is_long else 0
         if is_long:
             self.session += ["SET vecext.measure_recall = on", f"SET {self.method}.target_recall = {self.target}"]
-        self.built_with = choices.pick("share before the index", [0, 0.3, 0.9])
-        self.events = self.random_events()
+
+    def random_vectors(self, is_long: bool) -> Vectors:
+        shapes = [nested_clusters, mixtures, noise, *[embeddings] * is_long]
+        return random_vectors(self.choices, self.random, shapes, [8000, *[24000] * is_long])
 
     def random_events(self) -> list[Callable[[], None]]:
         events = [self.insert, self.update_vectors, self.update_often, self.delete_anywhere, self.delete_oldest]
@@ -49,6 +57,9 @@ class Life:
         self.connection = psycopg.connect(autocommit=True, prepare_threshold=None)
         register_vector(self.connection)
         self.run("; ".join(self.session))
+
+    def close(self) -> None:
+        self.connection.close()
 
     def run(self, statement: str, *parameters: Any) -> list[Any]:
         cursor = self.connection.execute(statement.encode(), parameters or None)
@@ -82,20 +93,30 @@ class Life:
     def merge(self) -> None:
         self.run(f"SELECT {self.method}_merge('items_v')")
 
+    def update(self, ids: np.ndarray, values: np.ndarray) -> None:
+        self.give(ids, values)
+        self.run("UPDATE items SET v = given.v FROM given WHERE items.id = given.id")
+
     def delete(self, ids: np.ndarray) -> None:
         self.run("DELETE FROM items WHERE id = ANY (%s)", ids.tolist())
         self.is_live[ids] = False
 
     def create(self) -> None:
+        self.create_table()
+        self.load(self.built_with)
+        self.create_index()
+        self.run("ANALYZE items")
+
+    def create_table(self) -> None:
         """The index on `seen` keeps updates from being HOT."""
         self.run(f"""DROP TABLE IF EXISTS items, given;
             CREATE TABLE items (id int PRIMARY KEY, seen int DEFAULT 0, v vector({self.values.shape[1]}));
             CREATE INDEX ON items (seen);
-            CREATE UNLOGGED TABLE given (id int, v vector)""")
-        self.load(self.built_with)
-        options = self.index_options()
-        self.run(f"CREATE INDEX items_v ON items USING {self.method} (v vector_{self.metric}_ops) WITH ({options})")
-        self.run("ANALYZE items")
+            CREATE UNLOGGED TABLE given (id int, v vector) WITH (autovacuum_enabled = off)""")
+
+    def create_index(self) -> None:
+        options = f"WITH ({self.index_options()})" if self.index_options() else ""
+        self.run(f"CREATE INDEX items_v ON items USING {self.method} (v vector_{self.metric}_ops) {options}")
 
     def index_options(self) -> str:
         return ", ".join(filter(None, ["m = 16", *self.options]))
@@ -122,15 +143,17 @@ class Life:
         """Each row moves to the side of another one."""
         ids = self.sample(self.is_live & ~self.vectors.is_outlier, self.is_live.sum() // 10)
         self.values[ids] = 0.1 * self.values[ids] + 0.9 * self.values[np.roll(ids, 1)]
-        self.give(ids, self.values[ids])
-        self.run("UPDATE items SET v = given.v FROM given WHERE items.id = given.id")
+        self.update(ids, self.values[ids])
         self.merge()
 
     def update_often(self) -> None:
         self.disturbed = self.sample(self.is_live & ~self.vectors.is_outlier, 4)
-        update = f"UPDATE items SET seen = seen + 1 WHERE id = ANY (ARRAY{self.disturbed.tolist()})"
-        self.run(f"DO 'BEGIN FOR i IN 1..400 LOOP {update}; COMMIT; END LOOP; END'")
+        self.touch(self.disturbed, 400)
         self.merge()
+
+    def touch(self, ids: np.ndarray, times: int) -> None:
+        update = f"UPDATE items SET seen = seen + 1 WHERE id = ANY (ARRAY{ids.tolist()})"
+        self.run(f"DO 'BEGIN FOR i IN 1..{times} LOOP {update}; COMMIT; END LOOP; END'")
 
     def delete_anywhere(self) -> None:
         self.delete(np.flatnonzero(self.is_live & (self.random.random(len(self.values)) < 0.2)))

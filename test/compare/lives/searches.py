@@ -23,7 +23,14 @@ Filter = tuple[str, np.ndarray | bool]  # a condition, and the ids that pass it
 class Figure:
     name: str
     value: float
-    least: float
+    least: float = -np.inf
+    most: float = np.inf
+
+    def miss(self) -> str | None:
+        if self.least <= self.value <= self.most:
+            return None
+        bound = f"> {self.most:.3f}" if self.value > self.most else f"< {self.least:.3f}"
+        return f"{self.name}: {self.value:.3f} {bound}"
 
 
 def lowers_effort(life: Life) -> bool:
@@ -56,6 +63,10 @@ def count_within(distances: np.ndarray, found: list[list[int]], bounds: np.ndarr
     return np.array(counts)
 
 
+def standard_error(values: np.ndarray) -> float:
+    return values.std() / np.sqrt(len(values))
+
+
 def recall(life: Life, name: str, queries: np.ndarray, k: int = 10, where: Filter = ("true", True)) -> Iterator[Figure]:
     condition, passes = where
     distances = np.where(passes, life.distances(queries), np.inf)
@@ -63,7 +74,7 @@ def recall(life: Life, name: str, queries: np.ndarray, k: int = 10, where: Filte
     bounds = np.partition(distances, k - 1)[:, k - 1]
     for way, found in answers(life, queries, condition, k, runs=2):
         recalls = np.sort(count_within(distances, found, bounds) / k)
-        least = (life.target or DEFAULT_RECALL) - CHANCE * recalls.std() / np.sqrt(len(recalls))
+        least = (life.target or DEFAULT_RECALL) - CHANCE * standard_error(recalls)
         worst = recalls[: max(len(recalls) // 20, FEWEST_WORST)].mean()
         yield Figure(f"{name}, LIMIT {k}, {way}: mean recall", recalls.mean(), least)
         if not lowers_effort(life):
@@ -95,10 +106,14 @@ def near_disturbance(life: Life, queries: np.ndarray) -> np.ndarray:
     return life.values[np.resize(life.disturbed, len(queries))] * 0.8 + queries * 0.2
 
 
+def like_rows(life: Life, count: int) -> np.ndarray:
+    live, places = np.flatnonzero(life.is_live), np.arange(len(life.values))
+    return life.values[life.sample(life.vectors.is_query & (live[0] <= places) & (places <= live[-1]), count)]
+
+
 def figures_of_stage(life: Life) -> Iterator[Figure]:
     life.prepare_searches()
-    live, places = np.flatnonzero(life.is_live), np.arange(len(life.values))
-    queries = life.values[life.sample(life.vectors.is_query & (live[0] <= places) & (places <= live[-1]), 100)]
+    queries = like_rows(life, 100)
     few = queries[:40]
     where = random_filter(life)
     yield from recall(life, "queries like the rows", queries, life.random.choice([10, 10, 40]))

@@ -2,12 +2,14 @@
 
 import functools
 import os
+from collections.abc import Callable
 from dataclasses import dataclass
 
 import numpy as np
 from choices import Choices
 
 Random = np.random.Generator
+Shape = Callable[[Random, int, int], np.ndarray]
 
 
 @dataclass(frozen=True)
@@ -33,6 +35,12 @@ def mixtures(random: Random, count: int, dims: int) -> np.ndarray:
     return words[chosen[np.argsort(chosen[:, 0], kind="stable")]].sum(axis=1) + 1.7
 
 
+def clusters(random: Random, count: int, dims: int) -> np.ndarray:
+    """Forty Gaussian clusters of one size."""
+    centres = random.normal(size=(40, dims))[np.arange(count) * 40 // count]
+    return centres + random.choice([0.25, 0.6]) * random.normal(size=(count, dims))
+
+
 def noise(random: Random, count: int, _dims: int) -> np.ndarray:
     """More rows or dimensions would need more than the default effort, which a small index does not raise."""
     return random.normal(size=(min(count, 2000), 96))
@@ -56,10 +64,10 @@ def in_order_of_arrival(choices: Choices, random: Random, values: np.ndarray) ->
     return values[np.argsort(keys[choices.pick("order", list(keys))], kind="stable")]
 
 
-def random_vectors(choices: Choices, random: Random, is_long: bool) -> Vectors:
-    shapes = {shape.__name__: shape for shape in [nested_clusters, mixtures, noise, *[embeddings] * is_long]}
-    shape = shapes[choices.pick("shape", list(shapes))]
-    count = choices.pick("most rows", [8000, 24000] if is_long else [8000])
+def random_vectors(choices: Choices, random: Random, shapes: list[Shape], counts: list[int]) -> Vectors:
+    named = {shape.__name__: shape for shape in shapes}
+    shape = named[choices.pick("shape", list(named))]
+    count = choices.pick("most rows", counts)
     values = in_order_of_arrival(choices, random, shape(random, count, choices.pick("dimensions, if free", [96, 256])))
     count, dims = values.shape
     spread = values.std(axis=0).mean()
@@ -79,3 +87,14 @@ def random_vectors(choices: Choices, random: Random, is_long: bool) -> Vectors:
     values[:, 0] = 0
     is_query = (random.random(count) < 0.05) & values.any(axis=1) & ~is_outlier
     return Vectors(values.astype(np.float32), is_outlier, is_query)
+
+
+def by_another_model(random: Random, values: np.ndarray) -> np.ndarray:
+    """The same neighbours on other axes, with another length and another direction that all share."""
+    is_zero, dims = ~values.any(axis=1), values.shape[1]
+    centred = (values - values[~is_zero].mean(axis=0))[:, [0, *1 + random.permutation(dims - 1)]]
+    centred /= np.median(np.linalg.norm(centred, axis=1))
+    shared = random.choice([0, 1, 1.7]) * random.normal(size=dims) / np.sqrt(dims)
+    changed = (centred + shared) * random.choice([1, 1, 20])
+    changed[is_zero], changed[:, 0] = 0, 0
+    return changed.astype(np.float32)
