@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# hnsw_churn.test.sh: inserts, updates, deletes, aborted inserts, searches, merges
-# and VACUUM beside each other, in every layout, with pending rows and without: no
+# hnsw_churn.test.sh: inserts, updates, deletes, aborted inserts, searches, merges,
+# VACUUM, autovacuum and measuring beside each other, in every layout, with pending rows and without: no
 # client sees an error, hnsw_check() finds nothing, meanwhile and at the end, every
 # row is found, and searches are nearly exact.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$repo/test/server/hnsw/lib.sh"
 
 seconds=$(scaled 2)
-server_start churn fsync=off jit=off shared_buffers=64MB max_worker_processes=16 autovacuum=off deadlock_timeout=100ms
+server_start churn fsync=off jit=off shared_buffers=64MB max_worker_processes=16 deadlock_timeout=100ms "${background_work[@]}"
+autovacuum=on
 hnsw_prepare
 
 # load NAME: goes on until searches were compared, which a slow machine may not have come
@@ -52,6 +53,10 @@ churn "rounded, classical" rounded 300 "pending_limit = 0"
 churn "coded, from empty" coded 0 "pending_limit = 20"
 churn "values apart" apart 300 "pending_limit = 30"
 churn "values in chunks" chunks 200 "pending_limit = 30"
+# A small index is measured only if it has a target.
+churn "measured" rounded 1500 "pending_limit = 100, target_recall = 0.99"
+ok "measured: a worker has come to measure it" wait_until 300 prints t sql "SELECT EXISTS (SELECT FROM hnsw_recall_curve('items_v'))
+	OR EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'vecext recall worker') FROM search(1, 10)"
 churn "halfvec" half 800 "pending_limit = 10"
 churn "bit" bits 400 "pending_limit = 100"
 # SQL's order needs distances of vectors that were not rounded.

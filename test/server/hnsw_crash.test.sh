@@ -7,8 +7,9 @@
 . "$repo/test/server/hnsw/lib.sh"
 
 rounds=$(scaled 2) # for each layout
-settings=(fsync=off jit=off shared_buffers=16MB max_worker_processes=16 autovacuum=off restart_after_crash=off
-	checkpoint_timeout=30s wal_writer_delay=10ms)
+settings=(fsync=off jit=off shared_buffers=16MB max_worker_processes=16 restart_after_crash=off
+	checkpoint_timeout=30s wal_writer_delay=10ms deadlock_timeout=100ms "${background_work[@]}")
+autovacuum=on
 server_start crash "${settings[@]}"
 hnsw_prepare
 sql "CREATE TABLE known (id bigint, seed bigint)"
@@ -135,5 +136,10 @@ for variant in $variants; do
 	sql "VACUUM (INDEX_CLEANUP on) items"
 	hnsw_churned "$layout, pending_limit $limit, merged and vacuumed"
 done
-note "$crashes crashes"
+# A small index is measured only if it has a target.
+layout rounded
+hnsw_table 1500 "pending_limit = 40, target_recall = 0.99"
+rm -f "$tap_work"/acknowledged.*
+crash "while it is measured"
+note "$((crashes + 1)) crashes"
 done_testing

@@ -2,7 +2,7 @@
 # inverted_churn.test.sh: an inverted index stays exact and small beside writers, merges and VACUUM.
 . "$(dirname "$0")/inverted/lib.sh"
 
-server_start main fsync=off shared_buffers=4MB
+server_start main fsync=off shared_buffers=4MB deadlock_timeout=100ms "${background_work[@]}"
 prepare
 for limit in 20 0; do
 	new_table 1000 $limit
@@ -19,6 +19,10 @@ must "REINDEX INDEX CONCURRENTLY items_v"
 exact "REINDEX CONCURRENTLY"
 is "$(sql "SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE application_name = 'writer'")" 4 "no writer failed meanwhile"
 wait
+
+# The other cases count rows and pages, which autovacuum would change at any moment.
+server_stop main
+server_start main fsync=off shared_buffers=4MB
 
 # Prints a transaction that looks up the index before a REINDEX swaps it, and uses it afterwards.
 use_swapped_index() {
@@ -70,5 +74,5 @@ exact "without workers"
 must "TRUNCATE items"
 must "INSERT INTO items SELECT id, pooled(7) FROM generate_series(1, 70) id"
 at_most "$(stats pending_pages)" 80 "long vectors count by their pages"
-is "$(grep -E 'ERROR|WARNING|PANIC|signal' "$(server_log main)")" "" "the log has no errors"
+is "$(grep -E 'ERROR|WARNING|PANIC|signal' "$(server_log main)" | grep -v 'canceling autovacuum task')" "" "the log has no errors"
 done_testing

@@ -2,7 +2,8 @@
 # inverted_recovery.test.sh: inverted indexes on a standby, after crashes, and without WAL.
 . "$(dirname "$0")/inverted/lib.sh"
 
-settings=(fsync=off shared_buffers=4MB wal_consistency_checking=generic wal_keep_size=1GB)
+settings=(fsync=off shared_buffers=4MB wal_consistency_checking=generic wal_keep_size=1GB deadlock_timeout=100ms
+	"${background_work[@]}")
 restart() {
 	server_crash primary
 	server_start primary "${settings[@]}" "$@"
@@ -40,7 +41,7 @@ for round in $(seq "$(scaled 2)"); do
 	is "$(grep ERROR "$tap_work/writers")" "" "crash $round: no writer failed before"
 	exact "crash $round"
 	must "VACUUM items"
-	is "$(stats unlisted_pages)" 0 "crash $round: VACUUM finds all pages"
+	becomes 0 "crash $round: VACUUM finds all pages" stats unlisted_pages
 done
 
 must "CALL add_rows(1)"
