@@ -24,13 +24,20 @@ client_cases edge_cases python/edge_cases.py
 client_cases edge_cases python/edge_cases.py "$grpc_port"
 client_cases raw_requests python/raw_requests.py "$grpc_port"
 run grpc_server "$grpc_port" "$("$harness/sidecar.sh" socket "$tap_work/node")"
-run local_mode "${SEED:-1}" "$(scaled 12)"
 run rest_and_grpc "${SEED:-1}" "$(scaled 3)" "$grpc_port"
-run queries "${SEED:-1}" "$(scaled 6)"
-run local_formula "${SEED:-1}" "$(scaled 30)"
-run local_groups "${SEED:-1}" "$(scaled 10)"
-run queries "${SEED:-1}" "$(scaled 2)" "$grpc_port"
-run local_formula "${SEED:-1}" "$(scaled 10)" "$grpc_port"
-run local_groups "${SEED:-1}" "$(scaled 3)" "$grpc_port"
+times=1
+! in_long_run "three times as many random rounds" || times=3
+# draw SCRIPT ROUNDS [GRPC_PORT]
+draw() { run "$1" "${SEED:-1}" "$(scaled $(($2 * times)))" "${@:3}"; }
+draw local_mode 4
+draw queries 2
+draw local_formula 10
+draw local_groups 3
+# rest_and_grpc has sent these kinds of query through gRPC.
+if in_long_run "the in-process mode against gRPC"; then
+	draw queries 1 "$grpc_port"
+	draw local_formula 3 "$grpc_port"
+	draw local_groups 1 "$grpc_port"
+fi
 check_responses 20
 done_testing

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # dashboard.test.sh: a user's walk through the dashboard in Chromium, by the scripts of test/e2e/dashboard.
 # SCRIPTS=in_cluster selects a script, and SCENES=map the cases with that word in their name.
-# Pictures of the screens stay in build/check/dashboard/pictures.
+# The long run leaves pictures of the screens in build/check/dashboard/pictures.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$(dirname "$0")/../harness/clients.sh"
 

@@ -189,7 +189,9 @@ def test_a_peer_that_starts_alone_takes_no_snapshot(peers):
     same(ids(leader, "c"), [1, 2])
 
 
-@pytest.mark.parametrize("part", ["", "postgres"], ids=["whole storage", "database alone"])
+@pytest.mark.parametrize(
+    "part", [pytest.param("", marks=pytest.mark.long), "postgres"], ids=["whole storage", "database alone"]
+)
 def test_a_leader_on_an_older_disk_waits_for_its_follower(part, peers):
     shards, leader, follower = start_older_leader(peers, part)
     follower.start()

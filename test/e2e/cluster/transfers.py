@@ -83,8 +83,15 @@ def send_difference(style, peers):
     shards.check(points)
 
 
-@pytest.mark.parametrize("style", ["throttled", "fast", "single-point"])
-@pytest.mark.parametrize("method", METHODS)
+@pytest.mark.parametrize(
+    ("method", "style"),
+    [
+        # CI has each method and each style once.
+        pytest.param(method, style, marks=() if i == j else pytest.mark.long)
+        for i, method in enumerate(METHODS)
+        for j, style in enumerate(("throttled", "fast", "single-point"))
+    ],
+)
 def test_a_shard_moves_during_updates(method, style, peers):
     if method == "wal_delta":
         send_difference(style, peers)

@@ -70,6 +70,7 @@ class Browser:
         self.driver.execute_cdp_cmd("Browser.setDownloadBehavior", saving)
         self.driver.execute_cdp_cmd("Browser.grantPermissions", {"permissions": ["clipboardSanitizedWrite"]})
         self.root, self.requests, self.expected = "", [], set()
+        self.takes_pictures = tap.in_long_run("pictures of the screens")
         self.look("light", DESKTOP)
         PICTURES.mkdir(parents=True, exist_ok=True)
         return self
@@ -171,15 +172,17 @@ class Browser:
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", metrics)
 
     def picture(self, name):
-        """Saves the screen in three looks. In none may the page be wider than the window."""
+        """In no look may the page be wider than the window. The long run saves the screen in three looks."""
         self.settle()
         tap.same(self.run(UNNAMED), [], "controls without a name")
-        for look, theme, size in (("phone", "light", PHONE), ("dark", "dark", DESKTOP), ("light", "light", DESKTOP)):
+        dark = [("dark", "dark", DESKTOP)] if self.takes_pictures else []
+        for look, theme, size in (("phone", "light", PHONE), *dark, ("light", "light", DESKTOP)):
             self.look(theme, size)
             self.driver.execute_async_script(
                 "scrollTo(0, 0); requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(arguments[0], 30)))"
             )
-            self.driver.save_screenshot(PICTURES / f"{name}-{look}.png")
+            if self.takes_pictures:
+                self.driver.save_screenshot(PICTURES / f"{name}-{look}.png")
             assert self.run("return document.documentElement.scrollWidth") <= size[0], f"{name}-{look} is too wide"
 
     # ---- cases ----

@@ -10,7 +10,7 @@ import pytest
 import samples
 from peers import open_transaction, wait_until
 from samples import all_points, same_points
-from tap import same
+from tap import in_long_run, same
 from transfers import FORM, FORM_HEAD, download, fetch, refused, require_no_leftovers, restore, snapshot_of, upload
 
 # A statement that matches the pattern in table `pause` waits until that row is gone. COPY has no event
@@ -33,7 +33,8 @@ CREATE EVENT TRIGGER before_ddl ON ddl_command_start
 CREATE EVENT TRIGGER after_create ON ddl_command_end WHEN TAG IN ('CREATE TABLE') EXECUTE FUNCTION public.after_create();
 """
 # The statement of each step of a recovery. Only the last comes after its commit.
-STEPS = ["CREATE TABLE \\S*staged", "^COPY", "staged.* PRIMARY KEY", "staged.* gin", "staged.* hnsw", "RENAME TO"]
+STEPS = ["^COPY", "RENAME TO"]
+FURTHER_STEPS = ["CREATE TABLE \\S*staged", "staged.* PRIMARY KEY", "staged.* gin", "staged.* hnsw"]
 AFTER_COMMIT = "DROP TABLE IF EXISTS \\S*staged"
 
 
@@ -91,7 +92,7 @@ def test_every_snapshot_is_of_one_moment(node):
         writer = pool.submit(move_amounts)
         try:
             seen = set()
-            for _ in range(5):
+            for _ in range(5 if in_long_run("further snapshots beside a writer") else 3):
                 restore(node, "audit", download(node, "/collections/bank/shards/0/snapshot"), shard=0)
                 points, total, version = node.psql(
                     "SELECT count(*), sum((payload->'a')::int), max(version) FROM qdrant.audit"
@@ -124,7 +125,7 @@ def test_searches_go_on_through_recoveries(node):
             wait_until(lambda: counts, "a search")
             end_pause(node)
             recovery.result()
-            for _ in range(5):
+            for _ in range(5 if in_long_run("further recoveries beside searches") else 1):
                 restore(node, "served", data)
         finally:
             stop.set()
@@ -176,7 +177,8 @@ def test_kill_at_every_step_of_a_recovery(node):
             "POST", "/collections/killed/snapshots/upload", FORM_HEAD + data, FORM | {"content-length": 10**7}
         )
         node.kill().start()
-    for name, step in [*(("killed", step) for step in STEPS), ("born", "RENAME TO"), ("killed", AFTER_COMMIT)]:
+    steps = STEPS + FURTHER_STEPS * in_long_run("kills at further steps of a recovery")
+    for name, step in [*(("killed", step) for step in steps), ("born", "RENAME TO"), ("killed", AFTER_COMMIT)]:
         pause_at(node, step)
         same(upload(node, name, data, query="?wait=false").status, 202)
         wait_for(node, "PgSleep")
