@@ -192,6 +192,16 @@ SELECT throws_ok('ALTER INDEX lists SET (lists_per_row = 3)', '22023');
 SELECT cmp_ok(inverted_prewarm('lists') * 2, '<', segment_pages, 'prewarming leaves out the fine codes') FROM inverted_stats('lists');
 DROP INDEX lists;
 
+-- Noise has no clusters, so a small effort misses many rows.
+CREATE TABLE hard AS SELECT i AS id, noise(-1, 64)::vector(64) AS v FROM generate_series(1, 6000) i;
+CREATE INDEX lists ON hard USING inverted (v vector_l2_ops);
+SET inverted.effort = 1;
+SELECT cmp_ok(abs(inverted_recall('lists', 200, 1) - avg((distances(s) = exact(s))::int)), '<', 0.15::float8,
+	'inverted_recall tells what new queries get')
+FROM (SELECT format('SELECT v <-> %L d FROM hard ORDER BY d LIMIT 1', noise(-1, 64)) s FROM generate_series(1, 200)) fresh;
+RESET inverted.effort;
+DROP INDEX lists;
+
 -- These rows differ by less than their codes can tell.
 CREATE TABLE near AS SELECT i AS id, ARRAY(SELECT sin((i % 5 + 1) * j * j) + 0.003 * random() FROM generate_series(1, 128) j)::vector(128) AS v
 	FROM generate_series(1, 4000) i;

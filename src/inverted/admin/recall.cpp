@@ -16,7 +16,8 @@ namespace {
 
 class InvertedRecallRun final : public pages::RecallRun {
 	using RecallRun::RecallRun;
-	void prepare_scan(IndexScanDesc scan, uint32 /*query*/, uint32 k) override { expect_rows(scan, k); }
+	/* The scan also returns the query's own row. */
+	void prepare_scan(IndexScanDesc scan, uint32 /*query*/, uint32 k) override { expect_rows(scan, k + 1); }
 };
 
 } /* namespace */
@@ -45,6 +46,9 @@ VECEXT_FUNCTION(inverted_recall)
 	}
 	inverted::InvertedRecallRun run(inspected);
 	run.sample_rows(sample, k);
+	/* A row always finds itself, which a new query cannot. */
+	for (pages::RecallQuery &query : run.queries())
+		query.left_out = {&query.row, 1};
 	run.find_nearest();
 	const double recall = run.mean_recall();
 	run.end();
