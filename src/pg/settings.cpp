@@ -95,7 +95,21 @@ auto place_of_setting(std::span<config_generic *> settings, const char *name)
 	return std::ranges::lower_bound(settings, name, is_before, &config_generic::name);
 }
 
+/* PostgreSQL 15 does not declare find_option(). A call that depends on `Name` compiles there too. */
+template <class List, class Name> const config_generic *find_setting(List list, Name name)
+{
+	if constexpr (std::is_invocable_v<List>)
+		return *place_of_setting(sorted_settings(list), name);
+	else
+		return find_option(name, false, false, ERROR);
+}
+
 } /* namespace */
+
+bool is_set_explicitly(const char *name)
+{
+	return find_setting(get_guc_variables, name)->source != PGC_S_DEFAULT;
+}
 
 /* A placeholder must pass its value on, and is replaced without a sort. */
 const char *interim_setting_name(const char *name)

@@ -10,6 +10,9 @@ namespace vecext::pg {
 /* Defines vecext.simd, vecext.distance_simd and vecext.storage_shortcuts. Called once, from _PG_init. */
 void define_settings();
 
+/* Whether anybody has set a defined setting, even to its default value. */
+bool is_set_explicitly(const char *name);
+
 /* The two steps of define_setting(). The first returns `name` itself if no second one is needed. */
 const char *interim_setting_name(const char *name);
 void rename_interim_setting(const char *name);
