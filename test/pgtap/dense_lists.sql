@@ -186,6 +186,17 @@ VACUUM item;
 SELECT cmp_ok(recall('SELECT v <=> %1$L d FROM item ORDER BY d LIMIT 10'), '>=', 0.95::float8, 'after VACUUM');
 SELECT is_clean('VACUUM leaves a clean index');
 
+-- Too few rows are removed for a rewrite, and all of them are nearer to the query than any live one.
+CREATE FUNCTION fine_codes_read() RETURNS int
+	RETURN (scan_of(filled('SELECT id FROM item ORDER BY v <=> %1$L LIMIT 10', 5))->'Fine Codes Read')::int;
+SELECT fine_codes_read() AS usual \gset
+INSERT INTO item SELECT -200, 0, q + noise(-1) * array_fill(0.1, '{384}')::vector FROM generate_series(1, 800), query WHERE n = 5;
+SELECT inverted_merge('lists', true) AS merged \gset
+DELETE FROM item WHERE id = -200;
+VACUUM item;
+SELECT is(dead_rows, 800::bigint, 'removed rows stay in their lists') FROM inverted_stats('lists');
+SELECT cmp_ok(fine_codes_read(), '<=', 2 * :usual, 'but their fine codes are not read');
+
 -- Copies of one row fill more than a list.
 INSERT INTO item SELECT -1000 - i, 0, q FROM generate_series(1, 4000) i, query WHERE n = 1;
 SELECT lives_ok($$SELECT inverted_merge('lists', true)$$, 'many copies are merged');

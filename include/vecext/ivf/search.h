@@ -72,8 +72,8 @@ struct SearchCounters {
 	uint64_t lists, coarse_codes, fine_codes;
 };
 
-/* It takes a bit for each document, 24 bytes for each list, and 24 for each entry that is near. After a failure,
- * functions return false and status() has the reason. */
+/* It takes a bit for each document, 24 bytes for each list, and 24 for each entry that is near. Where a segment has
+ * dead rows, it takes up to 6 more for each document. After a failure, functions return false and status() has the reason. */
 class Search {
 public:
 	static Search *create(Arena arena, const SearchOptions &options, RowTest &test, SearchCounters &counters);

@@ -84,7 +84,7 @@ public:
 		while (status_.is_ok() && !kept_.empty() && kept_[0].lower < limit) {
 			std::ranges::pop_heap(kept_, has_greater_bound);
 			NearEntry &entry = kept_.back();
-			if (!entry.is_fine && !is_out_of_range(entry)) {
+			if (!entry.is_fine && !is_out_of_range(entry) && !is_known_dead(entry)) {
 				refine(entry);
 				std::ranges::push_heap(kept_, has_greater_bound);
 				continue;
@@ -205,6 +205,8 @@ private:
 	/* False if the row is dead or fails the test. */
 	bool try_as_leader(NearEntry &entry)
 	{
+		if (is_known_dead(entry))
+			return false;
 		if (options_.care == Care::kCodes && !entry.is_fine && (!refine(entry) || !(entry.upper < limit())))
 			return status_.is_ok();
 		if (FoundRow found = {}; options_.care != Care::kNone && !is_out_of_range(entry)) {
@@ -255,6 +257,14 @@ private:
 		entry.set_estimate(estimate, deviations_);
 		entry.is_fine = true;
 		return true;
+	}
+
+	/* Only a segment that has lost rows is worth the look at its row map. It is also true after a failure. */
+	bool is_known_dead(const NearEntry &entry)
+	{
+		FoundRow found = {};
+		return entry.segment != kPendingSegment && segments_[entry.segment]->has_lost_rows() &&
+			   !find_live_row(entry, found);
 	}
 
 	bool find_live_row(const NearEntry &entry, FoundRow &found)

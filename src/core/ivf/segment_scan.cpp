@@ -218,15 +218,27 @@ bool SegmentScan::find_row(uint32_t document, RowEntry &entry, RowPlace &place)
 {
 	Source &source = segment_.source;
 	if (map_blocks_ == nullptr) {
-		auto *blocks = arena_.allocate<Block>(postings::row_map_pages(source.segment()));
+		const uint32_t pages = postings::row_map_pages(source.segment());
+		auto *blocks = arena_.allocate<Block>(pages);
 		if (!postings::list_row_map_blocks(source, blocks))
 			return false;
 		map_blocks_ = blocks;
+		if (has_lost_rows()) {
+			map_copies_ = arena_.allocate<const uint8_t *>(pages);
+			std::fill_n(map_copies_, pages, nullptr);
+		}
 	}
-	place = {source.segment().number, map_blocks_[document / postings::kRowsPerPage],
-			 document % postings::kRowsPerPage};
+	const uint32_t page = document / postings::kRowsPerPage;
+	place = {source.segment().number, map_blocks_[page], document % postings::kRowsPerPage};
+	if (map_copies_ != nullptr && map_copies_[page] != nullptr) {
+		entry = postings::read_row(map_copies_[page], place.slot);
+		return true;
+	}
+	uint8_t *copy = map_copies_ != nullptr ? arena_.allocate<uint8_t>(kPageBytes) : nullptr;
 	return source.with_page(place.map_block, PageKind::kRowMap, [&](const uint8_t *content) {
 		entry = postings::read_row(content, place.slot);
+		if (copy != nullptr)
+			map_copies_[page] = static_cast<const uint8_t *>(memcpy(copy, content, kPageBytes));
 		return true;
 	});
 }

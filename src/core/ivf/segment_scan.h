@@ -54,6 +54,7 @@ public:
 	{
 		return segment_.source.segment().postings > uint64_t{segment_.coded_documents()} * 3 / 2;
 	}
+	bool has_lost_rows() const { return segment_.source.segment().dead > 0; }
 	uint64_t codes_scanned() const { return blocks_scanned_ * kBlockSlots; }
 
 	/* Scans the next `count` lists, and appends their near entries that may pass. It gives a document only once. The first
@@ -63,6 +64,7 @@ public:
 	bool estimate(uint32_t document, Estimate &estimate);
 	/* For the entries of this segment that have no fine estimate yet. */
 	bool read_codes_ahead(std::span<const NearEntry> entries);
+	/* A segment that has lost rows is asked often, so it copies each page of its row map once. */
 	bool find_row(uint32_t document, RowEntry &entry, RowPlace &place);
 
 private:
@@ -89,6 +91,7 @@ private:
 	uint64_t blocks_scanned_ = 0;
 	uint64_t *met_ = nullptr; /* a bit for each coded document */
 	Block *map_blocks_ = nullptr;
+	const uint8_t **map_copies_ = nullptr; /* by page; null until it is read */
 	ArenaVector<Block> ahead_;
 };
 
