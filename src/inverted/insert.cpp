@@ -24,9 +24,10 @@ constexpr uint64 kNeglectedSegments = kMaxSegments / 2;
 
 void merge_and_unlock(Relation index)
 {
-	flush_pending(index);
+	const MergeRules rules = {.shortage_level = DEBUG1};
+	flush_pending(index, rules);
 	if (pages::is_ours_alone(index) || read_meta(index).segments.count >= kNeglectedSegments)
-		compact_segments(index, CompactionGoal::kKeepPace);
+		compact_segments(index, CompactionGoal::kKeepPace, rules);
 	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
 	if (const MetaPage meta = read_meta(index);
 		choose_for_compaction(meta.segments, CompactionGoal::kKeepPace, meta.kind()).count > 0)

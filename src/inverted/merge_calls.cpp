@@ -48,13 +48,17 @@ bool merge_in_background(Relation index)
 	if (!pages::lock_writer_unless_vacuum(index))
 		return false;
 	pgstat_report_activity(STATE_RUNNING, "merging pending rows of an inverted index");
-	if (is_flush_due(index))
-		flush_pending(index);
+	const MergeRules rules = {.shortage_level = LOG, .on_progress = give_way};
+	const uint64 merged_before = read_meta(index).merged_rows;
+	const bool was_due = is_flush_due(index);
+	if (was_due)
+		flush_pending(index, rules);
 	/* The snapshot that is left from opening the index would hold back VACUUM. */
 	InvalidateCatalogSnapshot();
-	compact_segments(index, CompactionGoal::kKeepPace, give_way);
+	compact_segments(index, CompactionGoal::kKeepPace, rules);
+	const bool lacks_room = was_due && read_meta(index).merged_rows == merged_before;
 	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
-	return is_flush_due(index) && pages::has_room_to_merge();
+	return !lacks_room && is_flush_due(index) && pages::has_room_to_merge();
 }
 
 } /* namespace vecext::inverted */

@@ -21,6 +21,9 @@ struct Scratch {
 	postings::PageWriter *writer;
 };
 
+/* How many of them a segment of so many rows takes at most. */
+uint64_t scratch_pages(uint64_t rows, uint32_t dimensions, uint32_t lists_per_row) noexcept;
+
 struct BuildOptions {
 	uint32_t lists_per_row = 2; /* 1 or 2 */
 	/* Bytes. The full number of lists needs about 40 * sqrt(rows) * dimensions. Less than 8 MB counts as 8 MB. */

@@ -333,6 +333,15 @@ private:
 
 } /* namespace */
 
+/* A spool writes only its full pages. */
+uint64_t scratch_pages(uint64_t rows, uint32_t dimensions, uint32_t lists_per_row) noexcept
+{
+	const auto pages = [](uint64_t records, size_t bytes) { return records / (kPageBytes / bytes); };
+	const size_t code = fine_code_bytes(dimensions);
+	return pages(rows, RowEntry::kBytes + code) + pages(rows, sizeof(Membership)) +
+		   pages(rows * lists_per_row, sizeof(EntryRecord) + code);
+}
+
 Builder *Builder::create(Arena arena, Scratch scratch)
 {
 	return create_in<SpoolingBuilder>(arena, arena, scratch);

@@ -1,6 +1,10 @@
 /*
  * merge.cpp: see merge.h.
  */
+#include <algorithm>
+#include <optional>
+#include <utility>
+
 #include "inverted/write/merge.h"
 
 #include "inverted/pages/options.h"
@@ -8,6 +12,7 @@
 #include "inverted/pages/segment_reader.h"
 #include "inverted/write/dense_builder.h"
 #include "inverted/write/free_pages.h"
+#include "inverted/write/merge_size.h"
 #include "inverted/write/scratch_pages.h"
 #include "inverted/write/segment_builder.h"
 #include "pages/merge_room.h"
@@ -18,7 +23,12 @@ namespace vecext::inverted {
 
 namespace {
 
-uint64 flush_beside(Relation index, const SegmentList &claimed);
+struct Compaction {
+	SegmentList inputs;
+	MergeSize size;
+};
+
+uint64 flush_beside(Relation index, const Compaction &running, const MergeRules &rules);
 
 /* Writes one new segment through shared buffers. */
 class SegmentWriter : public postings::PageWriter {
@@ -120,8 +130,8 @@ private:
  * for as long as a large merge takes. */
 class CompactionWriter final : public SegmentWriter {
 public:
-	CompactionWriter(Relation index, const SegmentList &inputs, void (*on_progress)(Relation))
-		: SegmentWriter(index, kCompaction), inputs_(inputs), on_progress_(on_progress)
+	CompactionWriter(Relation index, const Compaction &compaction, void (*on_progress)(Relation))
+		: SegmentWriter(index, kCompaction), compaction_(compaction), on_progress_(on_progress)
 	{
 	}
 
@@ -146,12 +156,12 @@ private:
 		if (on_progress_ != nullptr)
 			on_progress_(index_);
 		if (const Backlog backlog = read_backlog(index_); backlog.size() >= pending_limit(index_, backlog))
-			flush_beside(index_, inputs_);
+			flush_beside(index_, compaction_, {.shortage_level = DEBUG1});
 	}
 
 	static constexpr uint64 kPagesBetweenFlushes = 256;
 
-	const SegmentList &inputs_;
+	const Compaction &compaction_;
 	void (*on_progress_)(Relation);
 	uint64 written_ = 0;
 };
@@ -166,10 +176,10 @@ template <class Work> void in_merge_context(Work work)
 }
 
 /* Returns the number of rows read. Killed rows stay, because a standby may still see them. */
-template <class Builder> uint64 fill_builder(Builder &builder, PendingReader &reader)
+template <class Builder> uint64 fill_builder(Builder &builder, PendingReader &reader, uint64 most_rows)
 {
 	uint64 rows = 0;
-	for (PendingRow row; !builder.is_full() && reader.next(&row); rows++) {
+	for (PendingRow row; rows < most_rows && !builder.is_full() && reader.next(&row); rows++) {
 		if (!row.entry.is_removed())
 			builder.add(row.entry.row(), row, row.entry.is_null());
 	}
@@ -201,19 +211,50 @@ struct Flushed {
 	uint64 read = 0, moved = 0;
 };
 
+struct Flush {
+	uint64 most_rows;
+	const SegmentList *claimed;
+
+	SegmentList inputs_for(const MetaPage &meta, uint64 rows) const
+	{
+		return choose_for_flush(meta.segments, *claimed, rows, meta.kind());
+	}
+};
+
+/* Halves the rows of a flush until it has room beside a running compaction. Null if even a few have none. */
+std::optional<Flush> fit_flush(Relation index, Flush flush, const MergeSize &running, const MergeRules &rules)
+{
+	constexpr uint64 kFewestPages = 8;
+	const MetaPage meta = read_meta(index);
+	const Backlog backlog = read_backlog(index);
+	for (;; flush.most_rows /= 2) {
+		const double share = static_cast<double>(flush.most_rows) / static_cast<double>(Max(backlog.rows, uint64{1}));
+		const PendingPart part = {flush.most_rows, static_cast<uint64>(share * static_cast<double>(backlog.pages)) + 1};
+		MergeSize size = size_of_merge(index, meta, flush.inputs_for(meta, part.rows), part);
+		size.temporary += size.temporary > 0 ? running.temporary : 0;
+		const Shortage shortage = find_shortage(index, size);
+		if (shortage == Shortage::kNone)
+			return flush;
+		if (part.pages <= kFewestPages || part.rows == 1) {
+			report_shortage(rules.shortage_level, index, size, shortage);
+			return std::nullopt;
+		}
+	}
+}
+
 /* Flushes as many rows as the builder takes. */
 template <class Builder>
-void flush_into(Builder &builder, Relation index, const MetaPage &before, const SegmentList &claimed, Flushed *total)
+void flush_into(Builder &builder, Relation index, const MetaPage &before, const Flush &flush, Flushed *total)
 {
 	PendingReader reader(index, before);
-	const uint64 rows = fill_builder(builder, reader);
+	const uint64 rows = fill_builder(builder, reader, flush.most_rows);
 	raise_if_damaged(index, reader.status());
 	if (rows == 0)
 		raise_if_damaged(index, Status::error(ErrorKind::kCorruption, "the count of pending rows is wrong"));
 	total->read += rows;
 	total->moved += builder.documents();
 
-	const SegmentList inputs = choose_for_flush(before.segments, claimed, builder.documents(), before.kind());
+	const SegmentList inputs = flush.inputs_for(before, builder.documents());
 	SegmentWriter writer(index, kFlush);
 	writer.publish(write_flush(writer, builder, inputs), inputs, [&](MetaPage &meta) {
 		meta.head = reader.position();
@@ -223,15 +264,15 @@ void flush_into(Builder &builder, Relation index, const MetaPage &before, const 
 	});
 }
 
-void flush_once(Relation index, const SegmentList &claimed, Flushed *total)
+void flush_once(Relation index, const Flush &flush, Flushed *total)
 {
 	const MetaPage before = read_meta(index);
 	if (is_dense(before.kind())) {
 		DenseBuilder builder(index, before);
-		flush_into(builder, index, before, claimed, total);
+		flush_into(builder, index, before, flush, total);
 	} else {
 		SegmentBuilder builder(pg::context_arena(CurrentMemoryContext), traits_of(before), 3 * quarter_of_memory());
-		flush_into(builder, index, before, claimed, total);
+		flush_into(builder, index, before, flush, total);
 	}
 }
 
@@ -243,43 +284,82 @@ Segment write_compaction(CompactionWriter &writer, Relation index, const MetaPag
 	return writer.merge(inputs, builder);
 }
 
-uint64 flush_beside(Relation index, const SegmentList &claimed)
+uint64 flush_beside(Relation index, const Compaction &running, const MergeRules &rules)
 {
 	const Backlog backlog = read_backlog(index);
 	const uint64 rows = backlog.awaits_more_rows() ? 0 : backlog.rows;
 	Flushed total;
-	while (total.read < rows && pages::has_room_to_merge())
-		in_merge_context([&] { flush_once(index, claimed, &total); });
+	while (total.read < rows && pages::has_room_to_merge()) {
+		const std::optional<Flush> flush = fit_flush(index, {rows - total.read, &running.inputs}, running.size, rules);
+		if (!flush)
+			break;
+		in_merge_context([&] { flush_once(index, *flush, &total); });
+	}
 	return total.moved;
 }
 
+/* Makes the compactions of one call. */
+class Compactor {
+public:
+	Compactor(Relation index, const MergeRules &rules) : index_(index), rules_(rules) {}
+
+	/* Steady insertions could keep the goal out of reach, so the rounds are counted. */
+	void run(CompactionGoal goal)
+	{
+		for (uint32 round = 0; round < kMaxSegments; round++) {
+			const MetaPage meta = read_meta(index_);
+			const Compaction next = choose(meta, goal);
+			if (next.inputs.count == 0 || !pages::has_room_to_merge(next.size.read))
+				return;
+			in_merge_context([&] {
+				CompactionWriter writer(index_, next, rules_.on_progress);
+				writer.publish(write_compaction(writer, index_, meta, next.inputs), next.inputs, [](MetaPage &) {});
+			});
+			if (next.inputs.count == meta.segments.count && goal == CompactionGoal::kOneSegment)
+				goal = CompactionGoal::kBalance;
+		}
+	}
+
+private:
+	/* While a compaction is too large, its largest input is left alone, and the policy chooses among the others. */
+	Compaction choose(const MetaPage &meta, CompactionGoal goal)
+	{
+		for (SegmentList offered = meta.segments;;) {
+			const SegmentList inputs = choose_for_compaction(offered, goal, meta.kind());
+			const MergeSize size = size_of_merge(index_, meta, inputs);
+			if (inputs.count == 0 || has_room(size))
+				return {inputs, size};
+			const Segment *largest = offered.find(std::ranges::max(inputs.all(), {}, live_rows).number);
+			offered.entries[largest - offered.entries] = offered.entries[offered.count - 1];
+			offered.count--;
+		}
+	}
+
+	bool has_room(const MergeSize &size)
+	{
+		const Shortage shortage = find_shortage(index_, size);
+		if (shortage != Shortage::kNone && !std::exchange(has_reported_, true))
+			report_shortage(rules_.shortage_level, index_, size, shortage);
+		return shortage == Shortage::kNone;
+	}
+
+	Relation index_;
+	MergeRules rules_;
+	bool has_reported_ = false;
+};
+
 } /* namespace */
 
-uint64 flush_pending(Relation index)
+uint64 flush_pending(Relation index, const MergeRules &rules)
 {
-	return flush_beside(index, {});
+	return flush_beside(index, {}, rules);
 }
 
-/* Steady insertions could keep the goal out of reach, so the rounds are counted. */
-void compact_segments(Relation index, CompactionGoal goal, void (*on_progress)(Relation))
+void compact_segments(Relation index, CompactionGoal goal, const MergeRules &rules)
 {
 	if (read_meta(index).writing[kCompaction] != 0)
 		recover_pages(index);
-	for (uint32 round = 0; round < kMaxSegments; round++) {
-		const MetaPage meta = read_meta(index);
-		const SegmentList inputs = choose_for_compaction(meta.segments, goal, meta.kind());
-		uint64 input_pages = 0;
-		for (const Segment &input : inputs.all())
-			input_pages += input.pages;
-		if (inputs.count == 0 || !pages::has_room_to_merge(input_pages))
-			return;
-		in_merge_context([&] {
-			CompactionWriter writer(index, inputs, on_progress);
-			writer.publish(write_compaction(writer, index, meta, inputs), inputs, [](MetaPage &) {});
-		});
-		if (inputs.count == meta.segments.count && goal == CompactionGoal::kOneSegment)
-			goal = CompactionGoal::kBalance;
-	}
+	Compactor(index, rules).run(goal);
 }
 
 } /* namespace vecext::inverted */

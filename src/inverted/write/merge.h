@@ -4,7 +4,8 @@
  * A merge writes its segment on pages that no reader knows. One change of the metapage then puts
  * it in the place of its inputs. An error or a crash before that leaves the index as it was.
  *
- * The caller holds kWriterLock exclusively. Merges end early on an almost full disk (pages/merge_room.h).
+ * The caller holds kWriterLock exclusively. Every merge is optional. One that has no room (merge_size.h) is made
+ * smaller or left out. Merges also end early on an almost full disk (pages/merge_room.h).
  */
 #pragma once
 
@@ -12,12 +13,18 @@
 
 namespace vecext::inverted {
 
+struct MergeRules {
+	int shortage_level = WARNING; /* of the message about a merge that has no room */
+	/* A compaction calls it regularly. It may raise an error or end the process. */
+	void (*on_progress)(Relation) = nullptr;
+};
+
 /* Flushes the rows that are pending at the call. Returns how many it moved, without removed ones. Dense
  * vectors stay pending until there are enough for a centre. */
-uint64 flush_pending(Relation index);
+uint64 flush_pending(Relation index, const MergeRules &rules = {});
 
 /* Merges segments until the goal is reached. That can take long, so it also flushes the rows that
- * arrive meanwhile. It calls `on_progress` regularly, which may raise an error or end the process. */
-void compact_segments(Relation index, CompactionGoal goal, void (*on_progress)(Relation) = nullptr);
+ * arrive meanwhile. */
+void compact_segments(Relation index, CompactionGoal goal, const MergeRules &rules = {});
 
 } /* namespace vecext::inverted */

@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# inverted_limits.test.sh: writers and VACUUM get on when an inverted index lacks temporary space, disk space or workers.
+# shellcheck source=test/server/inverted/lib.sh
+. "$(dirname "$0")/inverted/lib.sh"
+
+tight=(fsync=off maintenance_work_mem=1MB temp_file_limit=512kB)
+server_start main "${tight[@]}" max_worker_processes=0
+roomy="SET temp_file_limit = -1"
+
+# in_database KIND: makes the pool of that kind of value the current one.
+in_database() {
+	value_type=$1 indexed=v
+	[ "$1" != vector ] || indexed="v vector_ip_ops"
+	PGDATABASE=postgres must "CREATE DATABASE of_$1"
+	export PGDATABASE=of_$1
+	prepare
+}
+roomily() { PGOPTIONS="$PGOPTIONS -c temp_file_limit=-1" "$@"; }
+frozen_age() { sql "SELECT age(relfrozenxid) FROM pg_class WHERE relname = 'items'"; }
+
+for kind in sparsevec:12000 multivec:1500 vector:12000; do
+	rows=${kind#*:} kind=${kind%:*}
+	in_database "$kind"
+	roomily new_table $((rows / 4))
+	must "CALL add_rows($rows); DELETE FROM items WHERE id % 4 = 0; SELECT txid_current()"
+	ok "$kind: VACUUM finishes within temp_file_limit" sql "VACUUM FREEZE items"
+	is "$(frozen_age) $(stats pending_rows)" "0 0" "$kind: it freezes the table and flushes all rows"
+	roomily exact "$kind: after smaller merges"
+done
+
+must "$roomy; SELECT inverted_merge('items_v', true); DELETE FROM items WHERE id % 4 = 1"
+like "$(sql "VACUUM FREEZE items" 2>&1)" 'WARNING: +skipping a merge of index "items_v" for lack of room' \
+	"VACUUM warns of a compaction that it leaves out"
+is "$(frozen_age) $(stats dead_rows)" "0 3750" "and does the rest"
+must -c "$roomy" "VACUUM items"
+is "$(stats dead_rows)" 0 "with room, the next one makes up for it"
+
+# The tablespace has room for the index, but not for a second copy of it.
+disk=$(dirname "$(server_data main)")/disk
+mkdir "$disk"
+if mount -t tmpfs -o "size=3m,mode=700,uid=$(stat -c %u "$(server_data main)")" disk "$disk" 2>/dev/null; then
+	must -c "CREATE TABLESPACE small LOCATION '$disk'" "$roomy; DROP INDEX items_v; CALL add_rows(500);
+		CREATE INDEX items_v ON items USING inverted ($indexed) TABLESPACE small; DELETE FROM items WHERE id % 16 = 2 OR id % 8 = 3"
+	like "$(sql -c "$roomy" "VACUUM FREEZE items" 2>&1)" "Free some disk space" "VACUUM leaves out a compaction that would fill the disk"
+	is "$(frozen_age)" 0 "and freezes the table"
+	must -c "DROP INDEX items_v" "DROP TABLESPACE small"
+	umount --lazy "$disk"
+else
+	skip "a full disk" "only root can mount a small one"
+fi
+
+server_stop main
+server_start main "${tight[@]}" max_worker_processes=8
+export PGDATABASE=of_vector
+new_table 0 1000
+for _ in 1 2 3 4 5 6; do
+	must "CALL add_rows(1000)"
+	eventually "inverted_pending_rows('items_v') < 500" || break
+done
+at_most "$(stats pending_rows)" 500 "a worker goes on flushing when its compactions have no room"
+ok "and ends" eventually "count(*) = 0 FROM pg_stat_activity WHERE backend_type = 'vecext merge worker'"
+like "$(cat "$(server_log main)")" "LOG: +skipping a merge" "it logs what it left out"
+is "$(grep -c 'ERROR' "$(server_log main)")" 0 "nothing has failed"
+done_testing
