@@ -4,6 +4,7 @@
 #include "inverted/access_method.h"
 
 extern "C" {
+#include "storage/proc.h"
 #include "utils/memutils.h"
 }
 
@@ -22,12 +23,33 @@ constexpr uint64 kBacklogCapFactor = 8;
 /* A compaction can take long. Insertions leave it to the worker or VACUUM up to so many segments. */
 constexpr uint64 kNeglectedSegments = kMaxSegments / 2;
 
-void merge_and_unlock(Relation index)
+/* A timeout would undo a long merge, and fail its statement. The rate leaves room for a slow machine. */
+MergeRules rules_of_insertion()
 {
-	const MergeRules rules = {.shortage_level = DEBUG1};
-	flush_pending(index, rules);
-	if (pages::is_ours_alone(index) || read_meta(index).segments.count >= kNeglectedSegments)
+	constexpr uint64 kMillisecondsPerPage = 16;
+	const uint64 pages_in_time = Max(StatementTimeout / kMillisecondsPerPage, kMostStepPages);
+	return {.shortage_level = DEBUG1, .most_pages = StatementTimeout > 0 ? pages_in_time : UINT64_MAX};
+}
+
+void merge_in_insertion(Relation index)
+{
+	if (pages::is_ours_alone(index)) {
+		const MergeRules rules = {.shortage_level = DEBUG1};
+		flush_pending(index, rules);
 		compact_segments(index, CompactionGoal::kKeepPace, rules);
+		return;
+	}
+	flush_step(index, rules_of_insertion());
+	if (read_meta(index).segments.count >= kNeglectedSegments)
+		compact_segments(index, CompactionGoal::kKeepPace, rules_of_insertion());
+}
+
+/* What interrupted one flush may interrupt the next. So only an insertion that fills another limit tries again. */
+void merge_and_unlock(Relation index, const BacklogChange &change)
+{
+	const uint64 limit = Max(pending_limit(index, change.after), uint64{1});
+	if (read_meta(index).writing[kFlush] == 0 || change.before.size() / limit != change.after.size() / limit)
+		merge_in_insertion(index);
 	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
 	if (const MetaPage meta = read_meta(index);
 		choose_for_compaction(meta.segments, CompactionGoal::kKeepPace, meta.kind()).count > 0)
@@ -36,7 +58,7 @@ void merge_and_unlock(Relation index)
 
 /* Returns when a flush has ended, our own or another's, or when VACUUM has the index. Waiting for
  * the lock itself could run into lock_timeout, or cancel an autovacuum. */
-void wait_for_flush(Relation index, uint64 cap)
+void wait_for_flush(Relation index, const BacklogChange &change, uint64 cap)
 {
 	constexpr long kRetryMilliseconds = 5;
 	const uint64 merged = read_meta(index).merged_rows;
@@ -47,7 +69,7 @@ void wait_for_flush(Relation index, uint64 cap)
 		if (read_meta(index).merged_rows != merged || read_backlog(index).size() < cap)
 			return;
 	}
-	merge_and_unlock(index);
+	merge_and_unlock(index, change);
 }
 
 void limit_backlog(Relation index, const BacklogChange &change)
@@ -59,7 +81,7 @@ void limit_backlog(Relation index, const BacklogChange &change)
 	/* Ask at the limit, and again now and then in case nobody has come. */
 	const uint64 step = Max(limit / 2, uint64{1});
 	if (after >= cap)
-		wait_for_flush(index, Max(cap, uint64{1}));
+		wait_for_flush(index, change, Max(cap, uint64{1}));
 	else if (before < limit || before / step != after / step)
 		pages::ask_for_merge(index);
 }

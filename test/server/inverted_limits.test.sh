@@ -35,6 +35,22 @@ is "$(frozen_age) $(stats dead_rows)" "0 3750" "and does the rest"
 must -c "$roomy" "VACUUM items"
 is "$(stats dead_rows)" 0 "with room, the next one makes up for it"
 
+# Nobody merges until the limit is lowered, so the next insertion finds a long backlog.
+for kind in sparsevec:12000 multivec:1500 vector:12000; do
+	rows=${kind#*:} kind=${kind%:*}
+	export PGDATABASE=of_$kind
+	must "DELETE FROM items; TRUNCATE items"
+	must "CALL add_rows($rows); ALTER INDEX items_v SET (pending_limit = 10)"
+	before=$(stats pending_pages)
+	must "$roomy; CALL add_rows(1)"
+	step=$((before - $(stats pending_pages)))
+	ok "$kind: an insertion flushes $step of $before pending pages" test "$step" -gt 0 -a "$step" -le 80 -a "$before" -gt 160
+	must "SET statement_timeout = '1h'; CALL add_rows(100)"
+	at_most "$(stats "least(pending_rows, pending_pages)")" 80 "$kind: later ones flush the rest"
+	roomily exact "$kind: after those steps"
+done
+roomily new_table 7500
+
 # The tablespace has room for the index, but not for a second copy of it.
 disk=$(dirname "$(server_data main)")/disk
 mkdir "$disk"

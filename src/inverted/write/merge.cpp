@@ -214,10 +214,11 @@ struct Flushed {
 struct Flush {
 	uint64 most_rows;
 	const SegmentList *claimed;
+	uint64 most_joined_pages = kMostFlushPages;
 
 	SegmentList inputs_for(const MetaPage &meta, uint64 rows) const
 	{
-		return choose_for_flush(meta.segments, *claimed, rows, meta.kind());
+		return choose_for_flush(meta.segments, *claimed, rows, meta.kind(), most_joined_pages);
 	}
 };
 
@@ -233,10 +234,11 @@ std::optional<Flush> fit_flush(Relation index, Flush flush, const MergeSize &run
 		MergeSize size = size_of_merge(index, meta, flush.inputs_for(meta, part.rows), part);
 		size.temporary += size.temporary > 0 ? running.temporary : 0;
 		const Shortage shortage = find_shortage(index, size);
-		if (shortage == Shortage::kNone)
+		if (shortage == Shortage::kNone && size.read <= rules.most_pages)
 			return flush;
 		if (part.pages <= kFewestPages || part.rows == 1) {
-			report_shortage(rules.shortage_level, index, size, shortage);
+			if (shortage != Shortage::kNone)
+				report_shortage(rules.shortage_level, index, size, shortage);
 			return std::nullopt;
 		}
 	}
@@ -315,6 +317,7 @@ public:
 				CompactionWriter writer(index_, next, rules_.on_progress);
 				writer.publish(write_compaction(writer, index_, meta, next.inputs), next.inputs, [](MetaPage &) {});
 			});
+			rules_.most_pages -= next.size.read;
 			if (next.inputs.count == meta.segments.count && goal == CompactionGoal::kOneSegment)
 				goal = CompactionGoal::kBalance;
 		}
@@ -327,7 +330,7 @@ private:
 		for (SegmentList offered = meta.segments;;) {
 			const SegmentList inputs = choose_for_compaction(offered, goal, meta.kind());
 			const MergeSize size = size_of_merge(index_, meta, inputs);
-			if (inputs.count == 0 || has_room(size))
+			if (inputs.count == 0 || (size.read <= rules_.most_pages && has_room(size)))
 				return {inputs, size};
 			const Segment *largest = offered.find(std::ranges::max(inputs.all(), {}, live_rows).number);
 			offered.entries[largest - offered.entries] = offered.entries[offered.count - 1];
@@ -353,6 +356,20 @@ private:
 uint64 flush_pending(Relation index, const MergeRules &rules)
 {
 	return flush_beside(index, {}, rules);
+}
+
+void flush_step(Relation index, const MergeRules &rules)
+{
+	constexpr uint64 kPendingPages = kMostStepPages / 3 - 1, kMostRows = 4096;
+	const Backlog backlog = read_backlog(index);
+	if (backlog.rows == 0 || backlog.awaits_more_rows() || !pages::has_room_to_merge())
+		return;
+	const uint64 rows = backlog.rows * kPendingPages / Max(backlog.pages, kPendingPages);
+	const SegmentList none = {};
+	const Flush wanted = {std::clamp<uint64>(rows, 1, kMostRows), &none, kMostStepPages / 3 * 2};
+	Flushed total;
+	if (const std::optional<Flush> flush = fit_flush(index, wanted, {}, rules))
+		in_merge_context([&] { flush_once(index, *flush, &total); });
 }
 
 void compact_segments(Relation index, CompactionGoal goal, const MergeRules &rules)

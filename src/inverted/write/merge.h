@@ -13,8 +13,11 @@
 
 namespace vecext::inverted {
 
+constexpr uint64 kMostStepPages = 192;
+
 struct MergeRules {
 	int shortage_level = WARNING; /* of the message about a merge that has no room */
+	uint64 most_pages = UINT64_MAX; /* that a flush reads, or all compactions of a call together */
 	/* A compaction calls it regularly. It may raise an error or end the process. */
 	void (*on_progress)(Relation) = nullptr;
 };
@@ -22,6 +25,10 @@ struct MergeRules {
 /* Flushes the rows that are pending at the call. Returns how many it moved, without removed ones. Dense
  * vectors stay pending until there are enough for a centre. */
 uint64 flush_pending(Relation index, const MergeRules &rules = {});
+
+/* Flushes only the oldest pending rows, with few small segments. It reads up to kMostStepPages, unless it has to
+ * free a slot. */
+void flush_step(Relation index, const MergeRules &rules);
 
 /* Merges segments until the goal is reached. That can take long, so it also flushes the rows that
  * arrive meanwhile. */

@@ -11,8 +11,6 @@ namespace vecext::inverted {
 
 namespace {
 
-/* Insertions may have to flush, and nothing else is flushed meanwhile. So a flush stays short. */
-constexpr uint64 kMostFlushPages = 1024;
 /* A segment is rewritten when more than one row in so many is dead. */
 constexpr uint32 kRowsPerDeadRow = 5;
 /* A flush of dense vectors takes only the segments that smaller flushes than usual have left. */
@@ -72,14 +70,15 @@ SegmentList choose_similar(const SegmentList &sorted, ValueKind kind)
 
 } /* namespace */
 
-SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &claimed, uint64 rows, ValueKind kind)
+SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &claimed, uint64 rows, ValueKind kind,
+							 uint64 most_pages)
 {
 	const SegmentList sorted = smallest_first(segments);
 	MergeGroup group = {kind};
 	group.rows = rows;
 	for (const Segment &segment : sorted.all()) {
 		const bool needs_slot = segments.count == kMaxSegments && group.list.count == 0;
-		const bool is_cheap = group.attracts(segment) && group.pages + segment.pages <= kMostFlushPages &&
+		const bool is_cheap = group.attracts(segment) && group.pages + segment.pages <= most_pages &&
 							  (!is_dense(kind) || live_rows(segment) < kLeastKeptRows);
 		if (claimed.find(segment.number) == nullptr && (needs_slot || is_cheap))
 			group.add(segment);

@@ -13,9 +13,13 @@
 
 namespace vecext::inverted {
 
+/* Nothing else is flushed during a flush, so it stays short. */
+constexpr uint64 kMostFlushPages = 1024;
+
 /* The small segments that join `rows` pending rows. Those in `claimed` are left alone. If every
  * slot is in use, it returns at least one segment, however large. */
-SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &claimed, uint64 rows, ValueKind kind);
+SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &claimed, uint64 rows, ValueKind kind,
+							 uint64 most_pages = kMostFlushPages);
 
 /* kKeepPace is for merges beside insertions. It differs from kBalance only for dense vectors. */
 enum class CompactionGoal { kKeepPace, kBalance, kOneSegment };
