@@ -36,10 +36,10 @@ must -c "$roomy" "VACUUM items"
 is "$(stats dead_rows)" 0 "with room, the next one makes up for it"
 
 # Nobody merges until the limit is lowered, so the next insertion finds a long backlog.
-for kind in sparsevec:12000 multivec:1500 vector:12000; do
+for kind in sparsevec:6000 multivec:6000 vector:3000; do
 	rows=${kind#*:} kind=${kind%:*}
 	export PGDATABASE=of_$kind
-	must "DELETE FROM items; TRUNCATE items"
+	must "TRUNCATE items"
 	must "CALL add_rows($rows); ALTER INDEX items_v SET (pending_limit = 10)"
 	before=$(stats pending_pages)
 	must "$roomy; CALL add_rows(1)"
@@ -56,7 +56,7 @@ disk=$(dirname "$(server_data main)")/disk
 mkdir "$disk"
 if mount -t tmpfs -o "size=3m,mode=700,uid=$(stat -c %u "$(server_data main)")" disk "$disk" 2>/dev/null; then
 	must -c "CREATE TABLESPACE small LOCATION '$disk'" "$roomy; DROP INDEX items_v; CALL add_rows(500);
-		CREATE INDEX items_v ON items USING inverted ($indexed) TABLESPACE small; DELETE FROM items WHERE id % 16 = 2 OR id % 8 = 3"
+		CREATE INDEX items_v ON items USING inverted ($indexed) TABLESPACE small; DELETE FROM items WHERE id % 4 = 2"
 	like "$(sql -c "$roomy" "VACUUM FREEZE items" 2>&1)" "Free some disk space" "VACUUM leaves out a compaction that would fill the disk"
 	is "$(frozen_age)" 0 "and freezes the table"
 	must -c "DROP INDEX items_v" "DROP TABLESPACE small"

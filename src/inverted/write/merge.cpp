@@ -222,13 +222,14 @@ struct Flush {
 	}
 };
 
-/* Halves the rows of a flush until it has room beside a running compaction. Null if even a few have none. */
+/* Leaves out the segments of a flush, and then halves its rows, until it has room beside a running compaction. Null if
+ * even a few rows have none. */
 std::optional<Flush> fit_flush(Relation index, Flush flush, const MergeSize &running, const MergeRules &rules)
 {
 	constexpr uint64 kFewestPages = 8;
 	const MetaPage meta = read_meta(index);
 	const Backlog backlog = read_backlog(index);
-	for (;; flush.most_rows /= 2) {
+	for (;;) {
 		const double share = static_cast<double>(flush.most_rows) / static_cast<double>(Max(backlog.rows, uint64{1}));
 		const PendingPart part = {flush.most_rows, static_cast<uint64>(share * static_cast<double>(backlog.pages)) + 1};
 		MergeSize size = size_of_merge(index, meta, flush.inputs_for(meta, part.rows), part);
@@ -236,7 +237,10 @@ std::optional<Flush> fit_flush(Relation index, Flush flush, const MergeSize &run
 		const Shortage shortage = find_shortage(index, size);
 		if (shortage == Shortage::kNone && size.read <= rules.most_pages)
 			return flush;
-		if (part.pages <= kFewestPages || part.rows == 1) {
+		if (std::exchange(flush.most_joined_pages, 0) > 0)
+			continue;
+		flush.most_rows /= 2;
+		if (part.pages <= kFewestPages || flush.most_rows == 0) {
 			if (shortage != Shortage::kNone)
 				report_shortage(rules.shortage_level, index, size, shortage);
 			return std::nullopt;

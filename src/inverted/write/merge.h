@@ -16,7 +16,7 @@ namespace vecext::inverted {
 constexpr uint64 kMostStepPages = 192;
 
 struct MergeRules {
-	int shortage_level = WARNING; /* of the message about a merge that has no room */
+	int shortage_level = WARNING;   /* of the message about a merge that has no room */
 	uint64 most_pages = UINT64_MAX; /* that a flush reads, or all compactions of a call together */
 	/* A compaction calls it regularly. It may raise an error or end the process. */
 	void (*on_progress)(Relation) = nullptr;
