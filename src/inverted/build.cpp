@@ -4,7 +4,8 @@
  * Rows are gathered in maintenance_work_mem. Whenever that is full, they go to a temporary file as a
  * segment of their own. These parts are merged at the end, in several passes if memory is short.
  *
- * Dense vectors have a builder that needs no parts. A table of them gets a new segment whenever one is full.
+ * Dense vectors have a builder that needs no parts. A table of them gets a new segment whenever one is full. Their
+ * centre comes from the first rows. If a fair sample of all rows disagrees, the build starts again with that.
  */
 #include "inverted/access_method.h"
 
@@ -20,6 +21,7 @@ extern "C" {
 #include "inverted/write/dense_builder.h"
 #include "inverted/write/scratch_pages.h"
 #include "inverted/write/segment_builder.h"
+#include "inverted/write/survey.h"
 #include "pages/opclass_guard.h"
 #include "pages/placement.h"
 #include "pg/arena.h"
@@ -105,6 +107,8 @@ public:
 		pgstat_progress_update_param(PROGRESS_CREATEIDX_TUPLES_DONE, ++rows_);
 	}
 
+	static bool starts_again() { return false; }
+
 	/* Returns the number of entries. */
 	int64 finish()
 	{
@@ -187,6 +191,33 @@ private:
 	int64 rows_ = 0;
 };
 
+/* A fair sample of the vectors that it is offered. It lies in the memory context of its constructor. */
+class VectorSample {
+public:
+	VectorSample() { values_.init(pg::context_arena(CurrentMemoryContext), 0); }
+
+	void offer(const DenseContent &dense)
+	{
+		const uint32 dimensions = dense.values.size();
+		if (dimensions == 0 || dense.kind != ivf::RowKind::kCoded)
+			return;
+		if (places_.seen() == 0) {
+			places_ = {rows_to_sample(dimensions), 1};
+			values_.reserve(rows_to_sample(dimensions) * dimensions);
+		}
+		if (const uint32 place = places_.next(); place < places_.filled()) {
+			values_.resize(places_.filled() * dimensions);
+			std::ranges::copy(dense.values, &values_[place * dimensions]);
+		}
+	}
+
+	std::span<const float> values() const { return values_; }
+
+private:
+	ReservoirSample places_{0, 0};
+	ArenaVector<float> values_;
+};
+
 class DenseIndexer {
 public:
 	explicit DenseIndexer(Relation index)
@@ -205,14 +236,32 @@ public:
 		check_fits_dimensions(index_, dimensions_, value);
 		dimensions_ = dimensions_with(dimensions_, value);
 		MemoryContextSwitchTo(work_context_);
-		if (builder_->is_full() && number_ < kMaxSegments * 3 / 4) {
+		sample_.offer(value.dense);
+		if (builder_->is_full() && number_ < kMaxSegments * 3 / 4 && !centre_misfits()) {
 			write_segment();
 			begin_segment();
 		}
-		builder_->add(row, value, is_null);
+		if (centre_ != Centre::kMisfit)
+			builder_->add(row, value, is_null);
 		MemoryContextSwitchTo(caller);
 		MemoryContextReset(row_context_);
 		pgstat_progress_update_param(PROGRESS_CREATEIDX_TUPLES_DONE, ++rows_);
+	}
+
+	/* If so, all rows must be added once more. */
+	bool starts_again()
+	{
+		if (!centre_misfits())
+			return false;
+		builder_->discard();
+		number_ = kFirstSegment - 1;
+		rows_ = 0;
+		begin_segment();
+		MemoryContext caller = MemoryContextSwitchTo(work_context_);
+		builder_->learn_centre(sample_.values(), dimensions_);
+		MemoryContextSwitchTo(caller);
+		centre_ = Centre::kKept;
+		return true;
 	}
 
 	int64 finish()
@@ -226,6 +275,18 @@ public:
 	}
 
 private:
+	enum class Centre : uint8 { kUntested, kKept, kMisfit };
+
+	/* It is tested once, before a segment is written. The bound is well below that of a later survey. */
+	bool centre_misfits()
+	{
+		constexpr double kMostMisfit = 1.15;
+		if (const ivf::Coder *coder = builder_->coder(); centre_ == Centre::kUntested && coder != nullptr)
+			centre_ =
+				pg::value_or_raise(coder->misfit(sample_.values())) > kMostMisfit ? Centre::kMisfit : Centre::kKept;
+		return centre_ == Centre::kMisfit;
+	}
+
 	void begin_segment()
 	{
 		MemoryContextReset(work_context_);
@@ -237,6 +298,7 @@ private:
 
 	void write_segment()
 	{
+		centre_ = Centre::kKept;
 		BulkWriter writer(index_, number_);
 		const Segment segment = builder_->write(writer, number_);
 		writer.finish();
@@ -251,6 +313,8 @@ private:
 	int64 dimensions_;
 	MemoryContext work_context_, row_context_;
 	DenseBuilder *builder_ = nullptr;
+	VectorSample sample_;
+	Centre centre_ = Centre::kUntested;
 	uint64 number_ = kFirstSegment - 1; /* of the builder's segment */
 	int64 rows_ = 0;
 };
@@ -262,7 +326,10 @@ template <class Indexer> IndexBuildResult index_table(Relation heap, Relation in
 	};
 	Indexer indexer(index);
 	pgstat_progress_update_param(PROGRESS_CREATEIDX_SUBPHASE, kLoadingPhase);
-	const double rows = table_index_build_scan(heap, index, index_info, false, true, add_row, &indexer, nullptr);
+	double rows = 0;
+	do
+		rows = table_index_build_scan(heap, index, index_info, false, true, add_row, &indexer, nullptr);
+	while (indexer.starts_again());
 	pgstat_progress_update_param(PROGRESS_CREATEIDX_SUBPHASE, kWritingPhase);
 	return {rows, static_cast<double>(indexer.finish())};
 }

@@ -20,21 +20,19 @@ namespace {
 
 /* Searches read every pending row. From so many times the limit on, insertions wait for merges. */
 constexpr uint64 kBacklogCapFactor = 8;
-/* A compaction can take long. Insertions leave it to the worker or VACUUM up to so many segments. */
-constexpr uint64 kNeglectedSegments = kMaxSegments / 2;
 
 /* A timeout would undo a long merge, and fail its statement. The rate leaves room for a slow machine. */
 MergeRules rules_of_insertion()
 {
 	constexpr uint64 kMillisecondsPerPage = 16;
 	const uint64 pages_in_time = Max(StatementTimeout / kMillisecondsPerPage, kMostStepPages);
-	return {.shortage_level = DEBUG1, .most_pages = StatementTimeout > 0 ? pages_in_time : UINT64_MAX};
+	return {.report_level = DEBUG1, .most_pages = StatementTimeout > 0 ? pages_in_time : UINT64_MAX};
 }
 
 void merge_in_insertion(Relation index)
 {
 	if (pages::is_ours_alone(index)) {
-		const MergeRules rules = {.shortage_level = DEBUG1};
+		const MergeRules rules = {.report_level = DEBUG1};
 		flush_pending(index, rules);
 		compact_segments(index, CompactionGoal::kKeepPace, rules);
 		return;
@@ -86,6 +84,13 @@ void limit_backlog(Relation index, const BacklogChange &change)
 		pages::ask_for_merge(index);
 }
 
+void add_code(Relation index, DenseContent &dense)
+{
+	MetaPage meta = read_meta(index);
+	dense.code = code_of(dense, read_coders(index, meta).current);
+	dense.centre = meta.centre.number;
+}
+
 } /* namespace */
 
 bool inverted_insert(Relation index, Datum *values, bool *isnull, ItemPointer heap_tid, Relation, IndexUniqueCheck,
@@ -93,8 +98,10 @@ bool inverted_insert(Relation index, Datum *values, bool *isnull, ItemPointer he
 {
 	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "inverted insert", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext caller = MemoryContextSwitchTo(context);
-	for (const IndexedValue &value : EntryMaker(index).entries_of(row_of(*heap_tid), values[0], isnull[0])) {
+	for (IndexedValue &value : EntryMaker(index).entries_of(row_of(*heap_tid), values[0], isnull[0])) {
 		CHECK_FOR_INTERRUPTS();
+		if (value.is_dense())
+			add_code(index, value.dense);
 		limit_backlog(index, append_row(index, storable_row(*heap_tid), value));
 	}
 	MemoryContextSwitchTo(caller);

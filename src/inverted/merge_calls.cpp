@@ -35,6 +35,24 @@ void give_way(Relation /*index*/)
 		proc_exit(0);
 }
 
+/* Merges of dense vectors read their table. Others lock that before the index, so this must not wait. */
+bool try_to_lock_table(Relation index)
+{
+	return !is_dense(opclass_traits(index).kind) ||
+		   ConditionalLockRelationOid(index->rd_index->indrelid, AccessShareLock);
+}
+
+Relation open_with_table(Oid id)
+{
+	Relation index = pages::open_to_merge(id, kMethod);
+	if (try_to_lock_table(index))
+		return index;
+	const Oid table = index->rd_index->indrelid;
+	relation_close(index, RowExclusiveLock);
+	LockRelationOid(table, AccessShareLock);
+	return pages::open_to_merge(id, kMethod);
+}
+
 bool is_flush_due(Relation index)
 {
 	const Backlog backlog = read_backlog(index);
@@ -45,10 +63,10 @@ bool is_flush_due(Relation index)
 
 bool merge_in_background(Relation index)
 {
-	if (!pages::lock_writer_unless_vacuum(index))
+	if (!try_to_lock_table(index) || !pages::lock_writer_unless_vacuum(index))
 		return false;
 	pgstat_report_activity(STATE_RUNNING, "merging pending rows of an inverted index");
-	const MergeRules rules = {.shortage_level = LOG, .on_progress = give_way};
+	const MergeRules rules = {.report_level = LOG, .on_progress = give_way};
 	const uint64 merged_before = read_meta(index).merged_rows;
 	const bool was_due = is_flush_due(index);
 	if (was_due)
@@ -67,7 +85,7 @@ VECEXT_FUNCTION(inverted_merge)
 {
 	using namespace vecext;
 	using inverted::CompactionGoal;
-	Relation index = pages::open_to_merge(PG_GETARG_OID(0), inverted::kMethod);
+	Relation index = inverted::open_with_table(PG_GETARG_OID(0));
 	pages::lock_writer_after_vacuum(index, ExclusiveLock);
 	const uint64 rows = inverted::flush_pending(index);
 	inverted::compact_segments(index, PG_GETARG_BOOL(1) ? CompactionGoal::kOneSegment : CompactionGoal::kBalance);

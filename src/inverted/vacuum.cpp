@@ -145,9 +145,14 @@ IndexBulkDeleteResult *inverted_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkD
 	free_retired_pages(index);
 	recover_pages(index);
 	FreeSpaceMapVacuum(index); /* a crash may have lost changes of its upper levels */
+	/* The flush can reuse the pages of dead rows. The last compaction warns of what has no room. */
+	compact_segments(index, CompactionGoal::kDropDead, {.report_level = DEBUG1});
 	flush_pending(index);
 	compact_segments(index, CompactionGoal::kBalance);
 	const PageCounts counts = count_pages(index);
+	/* Dense vectors can fill many pending pages before the next merge would free these. */
+	if (is_dense(read_meta(index).kind()))
+		free_retired_pages(index);
 	stats->pages_newly_deleted = counts.retired;
 	stats->pages_deleted = counts.retired + counts.free;
 	stats->pages_free = counts.free;

@@ -246,7 +246,7 @@ SELECT is_clean('the young index is clean');
 DELETE FROM young;
 VACUUM young;
 INSERT INTO young VALUES (1, noise(1, 16000));
-SELECT is_clean('the centre outlasts all segments');
-SELECT is(unlisted_pages, 0::bigint, 'and its pages are counted') FROM inverted_stats('lists');
+SELECT is_clean('an index that was emptied takes rows again');
+SELECT is(unlisted_pages, 0::bigint, 'and has freed the pages of its centre') FROM inverted_stats('lists');
 
 SELECT * FROM finish();

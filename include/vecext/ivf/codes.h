@@ -1,8 +1,8 @@
 /*
  * codes.h: the fine codes of dense vectors, and estimates of distances from them.
  *
- * A fine code is a RaBitQ code of 4 bits a dimension (vecext/quantizer.h). All codes of an index are relative to one
- * centre, which never changes. So merges copy them as they are, and never read the table.
+ * A fine code is a RaBitQ code of 4 bits a dimension (vecext/quantizer.h). It is relative to a centre, and its error
+ * grows with the row's distance from that. Merges copy codes as they are. Another centre needs the rows again.
  *
  * Metrics are kL2, kInnerProduct and kCosine. Estimates are graph distances (vecext/metric.h). Nothing here has a
  * destructor, and one thread may use an object at a time.
@@ -29,8 +29,8 @@ RowKind kind_of_row(Metric metric, std::span<const float> values) noexcept;
 size_t fine_code_bytes(uint32_t dimensions) noexcept;
 size_t centre_bytes(uint32_t dimensions) noexcept;
 
-/* Writes centre_bytes(), aligned to 8, from at least one row of RowKind::kCoded. Outliers do not count. It can
- * return kOutOfMemory. */
+/* Writes centre_bytes(), aligned to 8, from at least one row of RowKind::kCoded. Outliers do not count, and
+ * copies only once. It can return kOutOfMemory. */
 Status learn_centre(Metric metric, uint32_t dimensions, std::span<const float> rows, uint8_t *centre) noexcept;
 
 class Coder {
@@ -61,6 +61,12 @@ public:
 	/* Whether the factors of a code are finite, and small enough for arithmetic. */
 	bool is_valid_code(const uint8_t *code) const noexcept;
 
+	/* By what factor a centre that was learned from this sample would at least lower the squared distances of rows,
+	 * as a geometric mean. The errors of estimates would fall as much. It is at most 1 if the sample cannot tell.
+	 * Both can return kOutOfMemory. The codes must be valid. */
+	Result<double> misfit(std::span<const float> rows) const noexcept;
+	Result<double> misfit_of_codes(std::span<const uint8_t> codes) const noexcept;
+
 private:
 	Metric metric_ = Metric::kL2;
 	Quantizer quantizer_;
@@ -79,6 +85,8 @@ public:
 	 * and graph_distance() work. With `is_negated`, all estimates have the other sign, so a search finds the farthest
 	 * rows. */
 	Query(Arena arena, Metric metric, std::span<const float> values, const Coder *coder, bool is_negated = false);
+	/* The same query for codes with another centre. The estimates of both can be compared. */
+	Query(Arena arena, const Query &other, const Coder &coder);
 
 	Estimate of_values(const float *row) const noexcept;
 	Estimate of_code(const uint8_t *code) const noexcept;
@@ -93,6 +101,8 @@ public:
 	const CodeQuery &coarse() const { return coarse_; }
 
 private:
+	void prepare(Arena arena);
+
 	Metric metric_;
 	const Coder *coder_;
 	std::span<float> values_; /* times scale_ */

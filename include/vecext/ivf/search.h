@@ -80,8 +80,8 @@ public:
 
 	/* The estimate counts only for RowKind::kCoded, and only with a query. */
 	virtual void add_pending(postings::Row row, uint32_t number, RowKind kind, Estimate estimate) = 0;
-	/* A query must have the index's coder if the segment has lists. */
-	virtual bool add_segment(postings::PageReader &reader, const postings::Segment &segment) = 0;
+	/* The query is that of the options, but with the segment's coder if that has lists. It is null if they have none. */
+	virtual bool add_segment(postings::PageReader &reader, const postings::Segment &segment, const Query *query) = 0;
 
 	/* Scans a few more lists. */
 	virtual bool scan_lists() = 0;

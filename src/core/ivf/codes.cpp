@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/ivf/format.h"
+#include "core/ivf/middle.h"
 #include "core/quantizer/normalise.h"
 #include "core/quantizer/state.h"
 #include "vecext/kernels.h"
@@ -33,21 +34,20 @@ float median_of(std::vector<float> values)
 	return *middle;
 }
 
-/* One wild row would move the centre away from all others, and blur their codes for good. */
-std::vector<float> without_outliers(const std::vector<float> &rows, size_t dimensions)
+/* The rows as the quantizer gets them. */
+std::vector<float> prepared_rows(Metric metric, uint32_t dimensions, std::span<const float> rows)
 {
-	const size_t count = rows.size() / dimensions;
-	std::vector<float> mean(dimensions), squares(count), kept;
-	for (size_t i = 0; i < count; i++)
-		for (size_t d = 0; d < dimensions; d++)
-			mean[d] += rows[i * dimensions + d] / static_cast<float>(count);
-	for (size_t i = 0; i < count; i++)
-		squares[i] = kernels().l2_squared_f32(&rows[i * dimensions], mean.data(), dimensions);
-	const float most = kOutlierFactor * kOutlierFactor * median_of(squares);
-	for (size_t i = 0; i < count; i++)
-		if (squares[i] <= most)
-			kept.insert(kept.end(), &rows[i * dimensions], &rows[i * dimensions] + dimensions);
-	return kept;
+	std::vector<float> all(rows.begin(), rows.end());
+	for (size_t first = 0; metric == Metric::kCosine && first < all.size(); first += dimensions)
+		normalise(&rows[first], dimensions, &all[first]);
+	return all;
+}
+
+/* Below it, rounding decides a squared distance. */
+double least_square_of(double row_length)
+{
+	constexpr double kLeastShare = 1e-5;
+	return kLeastShare * row_length * kLeastShare * row_length;
 }
 
 float typical_length(const std::vector<float> &rows, size_t dimensions)
@@ -85,12 +85,9 @@ size_t centre_bytes(uint32_t dimensions) noexcept
 Status learn_centre(Metric metric, uint32_t dimensions, std::span<const float> rows, uint8_t *centre) noexcept
 {
 	try {
-		std::vector<float> all(rows.begin(), rows.end());
-		for (size_t first = 0; metric == Metric::kCosine && first < all.size(); first += dimensions)
-			normalise(&rows[first], dimensions, &all[first]);
-		const CentreHeader header = {typical_length(all, dimensions), 0};
+		const std::vector<float> usual = usual_rows(prepared_rows(metric, dimensions, rows), dimensions);
+		const CentreHeader header = {typical_length(usual, dimensions), 0};
 		memcpy(centre, &header, sizeof header);
-		const std::vector<float> usual = without_outliers(all, dimensions);
 		return train_quantizer(fine_options(metric, dimensions), usual.data(), usual.size() / dimensions, 1,
 							   centre + sizeof header);
 	} catch (const std::bad_alloc &) {
@@ -151,6 +148,29 @@ bool Coder::is_valid_code(const uint8_t *code) const noexcept
 		   factors.error < 1e16F;
 }
 
+Result<double> Coder::misfit(std::span<const float> rows) const noexcept
+{
+	try {
+		return misfit_of(prepared_rows(metric_, dimensions(), rows), {quantizer_.state->centre(), dimensions()},
+						 least_square_of(row_length_));
+	} catch (const std::bad_alloc &) {
+		return Status::error(ErrorKind::kOutOfMemory, "out of memory");
+	}
+}
+
+Result<double> Coder::misfit_of_codes(std::span<const uint8_t> codes) const noexcept
+{
+	try {
+		const size_t count = codes.size() / code_bytes();
+		std::vector<float> points(count * padded());
+		for (size_t i = 0; i < count; i++)
+			widen(&codes[i * code_bytes()], &points[i * padded()]);
+		return misfit_of(points, std::vector<float>(padded()), least_square_of(row_length_));
+	} catch (const std::bad_alloc &) {
+		return Status::error(ErrorKind::kOutOfMemory, "out of memory");
+	}
+}
+
 /* The length of a query changes no order by inner product. But the errors of codes are least for a query that is
  * about as long as the rows. */
 Query::Query(Arena arena, Metric metric, std::span<const float> values, const Coder *coder, bool is_negated)
@@ -161,11 +181,21 @@ Query::Query(Arena arena, Metric metric, std::span<const float> values, const Co
 		scale_ = (metric == Metric::kInnerProduct && coder != nullptr ? coder->row_length() : 1) /
 				 std::sqrt(kernels().norm_squared_f32(values.data(), values.size()));
 	kernels().scale_f32(values.data(), scale_, values_.data(), values.size());
-	if (coder == nullptr)
-		return;
-	fine_.init(arena, coder->quantizer());
+	if (coder != nullptr)
+		prepare(arena);
+}
+
+Query::Query(Arena arena, const Query &other, const Coder &coder)
+	: metric_(other.metric_), coder_(&coder), values_(other.values_), scale_(other.scale_), sign_(other.sign_)
+{
+	prepare(arena);
+}
+
+void Query::prepare(Arena arena)
+{
+	fine_.init(arena, coder_->quantizer());
 	fine_.prepare(values_.data());
-	coarse_.init(arena, coder->padded(), 1);
+	coarse_.init(arena, coder_->padded(), 1);
 	coarse_.prepare(fine_.values);
 }
 

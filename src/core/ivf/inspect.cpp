@@ -2,8 +2,10 @@
 #include "vecext/ivf/inspect.h"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <functional>
+#include <random>
 #include <string_view>
 
 #include "core/ivf/list_writer.h"
@@ -166,6 +168,42 @@ Status visit_pages(postings::PageReader &reader, const Segment &segment, posting
 	OpenSegment open(reader, segment, status);
 	if (segment.documents > 0 && open.read_header())
 		visit_segment_pages(open, visitor);
+	return status;
+}
+
+/* The documents of a list are in the order of their arrival, so each draw takes a random one of its stretch. */
+Status sample_codes(Arena arena, postings::PageReader &reader, const Segment &segment, const Coder &coder,
+					uint32_t count, CodeSample &sample)
+{
+	Status status;
+	OpenSegment open(reader, segment, status);
+	if (segment.terms == 0 || !open.read_header(&coder))
+		return status;
+	auto *blocks = arena.allocate<Block>(postings::row_map_pages(segment));
+	if (!postings::list_row_map_blocks(open.source, blocks))
+		return status;
+	StreamReader codes(arena, open.source, open.header.codes);
+	const uint64_t documents = open.coded_documents(), draws = std::min<uint64_t>(count, documents);
+	std::mt19937_64 random(segment.number);
+	for (uint64_t i = 0; i < draws && status.is_ok(); i++) {
+		const uint64_t first = i * documents / draws,
+					   document = first + random() % ((i + 1) * documents / draws - first);
+		RowEntry entry = {};
+		open.source.with_page(blocks[document / postings::kRowsPerPage], PageKind::kRowMap, [&](const uint8_t *page) {
+			entry = postings::read_row(page, document % postings::kRowsPerPage);
+			return true;
+		});
+		const uint8_t *code = entry.is_removed() ? nullptr : codes.read(document * open.sizes.code, open.sizes.code);
+		if (code == nullptr || !(coder.is_valid_code(code) || open.source.corrupt("a document has a malformed code")))
+			continue;
+		const uint32_t before = sample.codes.size(), after = before + static_cast<uint32_t>(open.sizes.code);
+		sample.codes.reserve(std::bit_ceil(after));
+		sample.codes.resize(after);
+		memcpy(&sample.codes[before], code, open.sizes.code);
+		sample.rows.push_back(entry.row());
+	}
+	codes.close();
+	arena.release(blocks);
 	return status;
 }
 

@@ -40,14 +40,14 @@ public:
 		fresh_.back().set_estimate(estimate, deviations_);
 	}
 
-	bool add_segment(postings::PageReader &reader, const Segment &segment) override
+	bool add_segment(postings::PageReader &reader, const Segment &segment, const Query *query) override
 	{
 		if (segment.documents == 0)
 			return true;
 		auto *scan =
 			new (arena_.allocate<SegmentScan>(1)) SegmentScan(arena_, reader, segment, status_, segment_count_);
 		segments_[segment_count_++] = scan;
-		if (!scan->open(options_.query))
+		if (!scan->open(query))
 			return false;
 		coded_documents_ += scan->segment().coded_documents();
 		return true;

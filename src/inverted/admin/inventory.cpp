@@ -93,7 +93,6 @@ struct IndexWalk {
 	InventoryScope scope;
 	Inventory &found;
 	bool was_overtaken = false;
-	const ivf::Coder *coder = nullptr;
 
 	void run()
 	{
@@ -126,11 +125,12 @@ struct IndexWalk {
 
 	bool check_centre()
 	{
-		const Result<const ivf::Coder *> read = try_read_coder(index, found.meta);
+		const Result<Coders> read = try_read_coders(index, found.meta);
 		if (read.is_ok())
-			coder = read.value();
+			found.coders = read.value();
 		else
-			fail(found.meta.centre.blocks[0], read.status(), false);
+			fail(found.meta.centre.blocks[0], read.status(),
+				 postings::is_missing_page(read.status()) && is_outdated(index, found.meta));
 		return found.has_sound_centre = read.is_ok();
 	}
 
@@ -139,11 +139,13 @@ struct IndexWalk {
 		PendingReader reader(index, found.meta);
 		uint64 rows = found.meta.merged_rows;
 		for (PendingRow row; reader.next(&row); rows++) {
+			const bool is_former = !row.dense.code.empty() && row.dense.centre != found.meta.centre.number;
+			const ivf::Coder *coder = is_former ? found.coders.former : found.coders.current;
 			if (!is_well_formed(row) ||
 				(coder != nullptr && !row.dense.code.empty() && !coder->is_valid_code(row.dense.code.data())))
 				found.report(row.place.block, row.place.offset, "a pending row is no valid vector");
 			list({row.entry, nullptr, hash_of_value(found.meta.kind(), row), row.place.block,
-				  static_cast<uint16>(row.place.offset), false});
+				  static_cast<uint16>(row.place.offset), is_former});
 		}
 		const PendingPlace &end = reader.position();
 		if (!reader.status().is_ok())
@@ -154,15 +156,15 @@ struct IndexWalk {
 
 	void check_segment(SegmentReader &reader, const Segment &segment)
 	{
-		const Result<SegmentProof> proof =
-			verify_any_kind(pg::context_arena(found.context), reader, segment, found.meta.similarity, coder);
+		const Result<SegmentProof> proof = verify_any_kind(pg::context_arena(found.context), reader, segment,
+														   found.meta.similarity, found.coders.of(found.meta, segment));
 		uint32 removed = 0;
 		const auto list_page = [&](const RowMapPage &page) {
 			for (uint32 slot = 0; slot < page.count; slot++) {
 				const postings::RowEntry entry = postings::read_row(page.content, slot);
 				removed += entry.is_removed();
 				list({entry, proof.value().digest, proof.value().identity(page.first_document + slot), page.block,
-					  static_cast<uint16>(slot), false});
+					  static_cast<uint16>(slot), found.meta.has_former_codes(segment)});
 			}
 		};
 		const Status status = proof.is_ok() ? visit_row_map(reader, segment, list_page) : proof.status();
@@ -227,9 +229,11 @@ bool Inventory::has_value(const ListedRow &row, const IndexedValue &value) const
 {
 	if (row.entry.is_null() != value.is_null() || dimensions_with(meta.dimensions, value) != meta.dimensions)
 		return false;
-	if (is_dense(meta.kind()))
-		return value.is_null() || row.identity == hash_of_vector(value.dense) ||
-			   row.identity == hash_of_vector({value.dense.values, {}, value.dense.kind});
+	if (is_dense(meta.kind())) {
+		const std::span code = code_of(value.dense, row.has_former_code ? coders.former : coders.current);
+		return value.is_null() || row.identity == hash_of_vector({value.dense.values, code, value.dense.kind}) ||
+			   row.identity == hash_of_vector(value.dense);
+	}
 	return row.digest != nullptr ? row.digest->matches(row.identity, meta.similarity, value.vector)
 								 : row.identity == hash_of_value(meta.kind(), value);
 }

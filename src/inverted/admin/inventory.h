@@ -21,8 +21,9 @@ struct ListedRow {
 	uint64 identity;                /* its document, or without a digest the hash of its value */
 	BlockNumber block;
 	uint16 slot; /* in a row map, or the byte on a pending page */
-	bool is_visible;
-	bool is_paired = false; /* with a value of the table */
+	bool has_former_code : 1;
+	bool is_visible : 1 = false;
+	bool is_paired : 1 = false; /* with a value of the table */
 };
 
 /* The index as one copy of the metapage describes it. */
@@ -33,6 +34,7 @@ struct Inventory {
 	ArenaVector<Fault> faults;
 	bool is_complete;             /* false if a fault hides rows */
 	bool has_sound_centre = true; /* otherwise no row can be compared with the table */
+	Coders coders = {};
 
 	/* Stops listing at 10,000 faults. */
 	void report(BlockNumber block, int slot, const char *format, ...) pg_attribute_printf(4, 5);

@@ -11,19 +11,21 @@
 
 namespace vecext::inverted {
 
-Result<const ivf::Coder *> try_read_coder(Relation index, const MetaPage &meta)
+namespace {
+
+Result<const ivf::Coder *> try_read_coder(Relation index, const MetaPage &meta, const CentrePlace &place)
 {
-	if (!meta.has_centre())
+	if (!is_dense(meta.kind()) || place.number == 0)
 		return static_cast<const ivf::Coder *>(nullptr);
 	const auto dimensions = static_cast<uint32>(meta.dimensions);
 	const Size bytes = ivf::centre_bytes(dimensions);
 	auto *centre = static_cast<uint8 *>(palloc(bytes));
 	SegmentReader reader(index, meta);
 	for (Size done = 0; done < bytes; done += postings::kPageBytes) {
-		const BlockNumber block = meta.centre.blocks[done / postings::kPageBytes];
-		const uint8 *content = reader.read(meta.centre.number, block, kCentrePage);
+		const BlockNumber block = place.blocks[done / postings::kPageBytes];
+		const uint8 *content = reader.read(place.number, block, kCentrePage);
 		if (content == nullptr)
-			return Status::error(ErrorKind::kCorruption, "block %u is not a page of the centre", block);
+			return Status::error(ErrorKind::kCancelled, "block %u is not a page of the centre", block);
 		memcpy(centre + done, content, std::min(bytes - done, postings::kPageBytes));
 		reader.release();
 	}
@@ -35,12 +37,28 @@ Result<const ivf::Coder *> try_read_coder(Relation index, const MetaPage &meta)
 	return coder;
 }
 
-const ivf::Coder *read_coder(Relation index, const MetaPage &meta)
+} /* namespace */
+
+Result<Coders> try_read_coders(Relation index, const MetaPage &meta)
 {
-	const Result<const ivf::Coder *> coder = try_read_coder(index, meta);
-	if (!coder.is_ok())
-		raise_if_damaged(index, coder.status());
-	return coder.value();
+	const Result<const ivf::Coder *> current = try_read_coder(index, meta, meta.centre);
+	if (!current.is_ok())
+		return current.status();
+	const Result<const ivf::Coder *> former = try_read_coder(index, meta, meta.former_centre);
+	if (!former.is_ok())
+		return former.status();
+	return Coders{current.value(), former.value()};
+}
+
+Coders read_coders(Relation index, MetaPage &meta)
+{
+	for (;; meta = read_meta(index)) {
+		const Result<Coders> coders = try_read_coders(index, meta);
+		if (coders.is_ok())
+			return coders.value();
+		if (!postings::is_missing_page(coders.status()) || !is_outdated(index, meta))
+			raise_if_damaged(index, coders.status());
+	}
 }
 
 CentrePlace write_centre(postings::PageWriter &writer, uint64 segment, std::span<const uint8> centre)
@@ -57,7 +75,9 @@ CentrePlace write_centre(postings::PageWriter &writer, uint64 segment, std::span
 
 uint32 centre_pages(const MetaPage &meta)
 {
-	return std::ranges::count_if(meta.centre.blocks, [](BlockNumber block) { return block != kMetaBlock; });
+	const auto is_used = [](BlockNumber block) { return block != kMetaBlock; };
+	return std::ranges::count_if(meta.centre.blocks, is_used) +
+		   std::ranges::count_if(meta.former_centre.blocks, is_used);
 }
 
 } /* namespace vecext::inverted */

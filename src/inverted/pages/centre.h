@@ -1,7 +1,8 @@
 /*
- * centre.h: the centre that all codes of an index of dense vectors refer to.
+ * centre.h: the centre that the codes of an index of dense vectors refer to.
  *
- * The first segment with vectors brings it, and it never changes. Until then, pending rows hold floats.
+ * The first segment with vectors brings it. Until then, pending rows hold floats. When it no longer fits the rows, a
+ * merge replaces it. The former centre stays until all its codes are replaced too.
  */
 #pragma once
 
@@ -20,14 +21,24 @@ inline Metric dense_metric(postings::Similarity similarity)
 	return similarity == postings::Similarity::kCosine ? Metric::kCosine : Metric::kInnerProduct;
 }
 
-/* In the current memory context. Null if the index has no centre. Damage gives ErrorKind::kCorruption. */
-Result<const ivf::Coder *> try_read_coder(Relation index, const MetaPage &meta);
-/* The same, but damage raises an error. */
-const ivf::Coder *read_coder(Relation index, const MetaPage &meta);
+struct Coders {
+	const ivf::Coder *current, *former; /* null if the index has no such centre */
 
-/* Writes the centre among the pages of a new segment. The caller stores the result when it publishes that. */
+	const ivf::Coder *of(const MetaPage &meta, const Segment &segment) const
+	{
+		return meta.has_former_codes(segment) ? former : current;
+	}
+};
+
+/* In the current memory context. A merge may have freed the pages, and then postings::is_missing_page() holds. */
+Result<Coders> try_read_coders(Relation index, const MetaPage &meta);
+/* The same, but it raises an error after damage, and renews `meta` after such a merge. */
+Coders read_coders(Relation index, MetaPage &meta);
+
+/* Writes the centre among the pages of a merge. The caller stores the result when it publishes that. */
 CentrePlace write_centre(postings::PageWriter &writer, uint64 segment, std::span<const uint8> centre);
 
+/* Of both centres. */
 uint32 centre_pages(const MetaPage &meta);
 
 } /* namespace vecext::inverted */

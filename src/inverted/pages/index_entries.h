@@ -18,8 +18,7 @@ public:
 		: index_(index), traits_(opclass_traits(index)),
 		  tokens_(is_text(traits_.kind) ? &types::token_options(text_parameters(index)) : nullptr),
 		  weights_(field_weights(index)),
-		  pairs_(tokens_ != nullptr && read_meta(index).has_pairs() ? bm25::Pairs::kStored : bm25::Pairs::kOmitted),
-		  coder_(is_dense(traits_.kind) ? read_coder(index, read_meta(index)) : nullptr)
+		  pairs_(tokens_ != nullptr && read_meta(index).has_pairs() ? bm25::Pairs::kStored : bm25::Pairs::kOmitted)
 	{
 	}
 
@@ -29,7 +28,7 @@ public:
 		ArenaVector<IndexedValue> entries;
 		entries.init(pg::context_arena(CurrentMemoryContext), 1);
 		if (is_null || tokens_ == nullptr) {
-			entries.push_back(indexed_value(traits_, datum, is_null, coder_));
+			entries.push_back(indexed_value(traits_, datum, is_null));
 			return entries;
 		}
 		Subject subject = {index_, row};
@@ -77,7 +76,6 @@ private:
 	const filter::TextOptions *tokens_; /* null for vectors */
 	bm25::FieldWeights weights_;
 	bm25::Pairs pairs_;
-	const ivf::Coder *coder_; /* null unless dense vectors have a centre */
 };
 
 } /* namespace vecext::inverted */

@@ -13,11 +13,12 @@
 
 namespace vecext::inverted {
 
-/* A row of the table has its values, and its code if there is a centre. A pending row has at most one of them. */
+/* A row of the table has its values, and perhaps its code. A pending row has at most one of them. */
 struct DenseContent {
 	std::span<const float> values = {};
 	std::span<const uint8> code = {};
 	ivf::RowKind kind = ivf::RowKind::kCoded; /* it does not tell NULL */
+	uint64 centre = 0;                        /* the number of the one that the code refers to */
 };
 
 /* The member of the index's kind has the value. The others are empty, and all are for NULL. */
@@ -46,8 +47,8 @@ inline IndexedValue indexed_value(Datum datum, bool is_null)
 			types::dimensions_of(vector)};
 }
 
-/* In the current memory context. The coder may be null. A vector of other dimensions gets no code. */
-inline DenseContent dense_content(OpclassTraits traits, Datum datum, const ivf::Coder *coder)
+/* In the current memory context, and without a code. */
+inline DenseContent dense_content(OpclassTraits traits, Datum datum)
 {
 	DenseContent content;
 	if (traits.kind == ValueKind::kHalfDense) {
@@ -60,21 +61,26 @@ inline DenseContent dense_content(OpclassTraits traits, Datum datum, const ivf::
 		content.values = {vector->x, static_cast<size_t>(vector->dim)};
 	}
 	content.kind = ivf::kind_of_row(dense_metric(traits.similarity), content.values);
-	if (content.kind == ivf::RowKind::kCoded && coder != nullptr && coder->dimensions() == content.values.size()) {
-		auto *code = static_cast<uint8 *>(palloc(coder->code_bytes()));
-		coder->encode(content.values.data(), code);
-		content.code = {code, coder->code_bytes()};
-	}
 	return content;
 }
 
+/* In the current memory context. Empty without a coder, and for a vector that it cannot code. */
+inline std::span<const uint8> code_of(const DenseContent &content, const ivf::Coder *coder)
+{
+	if (content.kind != ivf::RowKind::kCoded || coder == nullptr || coder->dimensions() != content.values.size())
+		return {};
+	auto *code = static_cast<uint8 *>(palloc(coder->code_bytes()));
+	coder->encode(content.values.data(), code);
+	return {code, coder->code_bytes()};
+}
+
 /* Of any kind of vector, or NULL of any kind. Codes lie in the current memory context. */
-inline IndexedValue indexed_value(OpclassTraits traits, Datum datum, bool is_null, const ivf::Coder *coder)
+inline IndexedValue indexed_value(OpclassTraits traits, Datum datum, bool is_null)
 {
 	if (is_null || traits.kind == ValueKind::kSparse)
 		return indexed_value(datum, is_null);
 	if (is_dense(traits.kind)) {
-		const DenseContent content = dense_content(traits, datum, coder);
+		const DenseContent content = dense_content(traits, datum);
 		return {{.dense = content}, static_cast<int64>(content.values.size())};
 	}
 	const multivector::RowsView view = types::multivec_from(datum)->view();

@@ -31,7 +31,8 @@ bool has_killed_rows(Relation, Page page)
 bool has_known_features(const MetaPage &meta)
 {
 	const ValueKind kind = meta.kind();
-	return (meta.feature_flags & ~(is_text(kind) ? kTextFeatures : 0)) == static_cast<uint32>(kind) &&
+	const uint32 optional = (is_text(kind) ? kTextFeatures : 0) | (is_dense(kind) ? kFormerCentreFeature : 0);
+	return (meta.feature_flags & ~optional) == static_cast<uint32>(kind) &&
 		   (kind == ValueKind::kSparse || has_codes(kind) || is_text(kind));
 }
 
@@ -50,7 +51,8 @@ void check_meta_page(Relation index, Page page)
 	if (meta.segments.count > kMaxSegments || meta.retired.count > kMaxSegments ||
 		meta.retired_head.number > meta.head.number || meta.head.number > meta.tail.number ||
 		meta.tail.block == kMetaBlock || meta.tail.block >= meta.blocks || meta.blocks > InvalidBlockNumber ||
-		(is_dense(meta.kind()) && (meta.dimensions < meta.has_centre() || meta.dimensions > kMaxDenseDimensions)))
+		(is_dense(meta.kind()) &&
+		 (meta.dimensions < (meta.has_centre() || meta.has_former_centre()) || meta.dimensions > kMaxDenseDimensions)))
 		raise_if_damaged(index, Status::error(ErrorKind::kCorruption, "the metapage contradicts itself"));
 }
 
@@ -118,7 +120,8 @@ bool is_outdated(Relation index, const MetaPage &meta)
 	for (const Segment &segment : meta.segments.all())
 		if (now.segments.find(segment.number) == nullptr)
 			return true;
-	return now.head.number != meta.head.number;
+	return now.head.number != meta.head.number || now.centre.number != meta.centre.number ||
+		   now.former_centre.number != meta.former_centre.number;
 }
 
 void raise_if_damaged(Relation index, const Status &status)

@@ -27,6 +27,9 @@ enum class ValueKind : uint8 { kSparse = 0, kMultivector = 1, kText = 2, kTextAr
 /* Further feature flags: texts come with their spellings, and with keys for pairs. Version 0.2.0 has neither. */
 constexpr uint32 kVocabularyFeature = 8, kPairsFeature = 16, kTextFeatures = kVocabularyFeature | kPairsFeature;
 
+/* The flag of an index of dense vectors while it has a former centre. Version 0.4.0 knows only one centre. */
+constexpr uint32 kFormerCentreFeature = 128;
+
 inline bool is_text(ValueKind kind)
 {
 	return kind == ValueKind::kText || kind == ValueKind::kTextArray;
@@ -118,7 +121,7 @@ enum MergeKind { kFlush, kCompaction, kMergeKinds };
 
 constexpr int64 kNoDimensions = 0, kMixedDimensions = -1, kTextDimensions = 1;
 
-/* The pages of centre.h. They keep the number of the segment that they came with. Unused blocks are 0. */
+/* The pages of centre.h. Their number is that of the merge that wrote them. Unused blocks are 0. */
 struct CentrePlace {
 	uint64 number; /* 0 without a centre */
 	BlockNumber blocks[8];
@@ -142,15 +145,24 @@ struct MetaPage {
 	SegmentList segments;        /* in the order in which they were finished */
 	SegmentList retired;         /* replaced by the last merge; kept for the scans that are under way */
 	std::array<uint32, 2>
-		text_libraries; /* versions at the build, by filter::TextLibrary; 0 if unused or built by 0.2.0 */
-	CentrePlace centre; /* of dense vectors; the metapages of older versions end before it */
+		text_libraries;        /* versions at the build, by filter::TextLibrary; 0 if unused or built by 0.2.0 */
+	CentrePlace centre;        /* of dense vectors; the metapages of older versions end before it */
+	CentrePlace former_centre; /* until no code refers to it; the metapages of 0.4.0 end before it */
+	uint64 former_rows;        /* rows ever appended before `centre` replaced it */
+	uint64 surveyed_rows;      /* `merged_rows` when the centre was last compared with the rows */
 
-	ValueKind kind() const { return static_cast<ValueKind>(feature_flags & ~kTextFeatures); }
+	ValueKind kind() const { return static_cast<ValueKind>(feature_flags & ~(kTextFeatures | kFormerCentreFeature)); }
+	bool has_former_centre() const { return (feature_flags & kFormerCentreFeature) != 0; }
+	/* Numbers grow, and each segment is written with the centre of its time. */
+	bool has_former_codes(const Segment &segment) const
+	{
+		return has_former_centre() && segment.terms > 0 && (centre.number == 0 || segment.number < centre.number);
+	}
 	bool has_centre() const { return is_dense(kind()) && centre.number != 0; }
 	bool has_pairs() const { return (feature_flags & kPairsFeature) != 0; }
 	bool has_vocabulary() const { return (feature_flags & kVocabularyFeature) != 0; }
 };
-static_assert(sizeof(MetaPage) == 4272);
+static_assert(sizeof(MetaPage) == 4328);
 
 inline PageStamp *stamp_of(Page page)
 {
@@ -215,7 +227,9 @@ template <class Edit> void change_meta(Relation index, Edit edit)
 {
 	const Buffer buffer = lock_meta(index, BUFFER_LOCK_EXCLUSIVE);
 	PageChange change(index);
-	edit(*content_of<MetaPage>(change.edit(buffer)));
+	Page page = change.edit(buffer);
+	reinterpret_cast<PageHeader>(page)->pd_lower = kContentOffset + sizeof(MetaPage); /* older ones are shorter */
+	edit(*content_of<MetaPage>(page));
 	change.finish();
 	UnlockReleaseBuffer(buffer);
 }

@@ -34,7 +34,8 @@ Status check_pending_page(Page page, const PendingPlace &place)
 PendingReader::PendingReader(Relation index, const MetaPage &meta)
 	: index_(index), context_(CurrentMemoryContext), kind_(meta.kind()), metric_(dense_metric(meta.similarity)),
 	  dimensions_(meta.dimensions), blocks_(meta.blocks), at_(meta.head), tail_(meta.tail),
-	  has_vocabulary_(meta.has_vocabulary())
+	  rows_before_(meta.merged_rows), former_rows_(meta.former_rows), centre_(meta.centre.number),
+	  former_centre_(meta.former_centre.number), has_vocabulary_(meta.has_vocabulary())
 {
 	codes_.init(pg::context_arena(context_), 0);
 	words_.init(pg::context_arena(context_), 0);
@@ -55,6 +56,7 @@ bool PendingReader::next(PendingRow *row)
 				row->dense.kind = ivf::RowKind::kZero;
 			row->words = {words_.begin(), row->vector.count > 0 ? words_.size() : 0};
 			word_pieces_ = 0;
+			rows_before_++;
 			return true;
 		}
 	}
@@ -170,7 +172,7 @@ bool PendingReader::assemble(const PendingPiece &piece, PendingRow *row)
 DenseContent PendingReader::assembled_vector(const PendingPiece &piece) const
 {
 	if (piece.first != PendingPiece::kFloats)
-		return {.code = codes_};
+		return {.code = codes_, .centre = rows_before_ < former_rows_ ? former_centre_ : centre_};
 	const std::span values(reinterpret_cast<const float *>(codes_.begin()), piece.total);
 	return {.values = values, .kind = ivf::kind_of_row(metric_, values)};
 }

@@ -56,6 +56,8 @@ private:
 	ArenaVector<uint8> codes_; /* it has the size of the whole row */
 	uint32 assembled_bytes_ = 0;
 	PendingPlace row_start_ = {};
+	uint64 rows_before_, former_rows_; /* ever appended: before the next row, and before the centre changed */
+	uint64 centre_, former_centre_;
 	bool has_vocabulary_;
 	ArenaVector<char> words_;
 	uint32 word_pieces_ = 0; /* of the next row */

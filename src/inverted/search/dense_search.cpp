@@ -44,7 +44,7 @@ PGFunction dense_operator(ValueKind kind, Metric metric, bool is_negated)
 /* One scan of one copy of the metapage. Its memory is that of the search's work. */
 class DenseSearch::Pass final : ivf::RowTest {
 public:
-	Pass(DenseSearch &owner, const MetaPage &meta, uint64 k, float measured_limit)
+	Pass(DenseSearch &owner, const MetaPage &meta, Coders coders, uint64 k, float measured_limit)
 		: owner_(&owner), meta_(&meta), reader_(owner.index_, meta), nearest_(owner.work_context_, k)
 	{
 		const Arena work = pg::context_arena(owner.work_context_);
@@ -52,8 +52,7 @@ public:
 		reader_.expect_reads();
 		/* With other dimensions, the first row that is measured raises the error. */
 		if (!owner.values_.empty() && std::cmp_equal(meta.dimensions, owner.values_.size()))
-			query_ = candidates::create<ivf::Query>(work, owner.metric_, owner.values_, read_coder(owner.index_, meta),
-													owner.options_.seeks_farthest);
+			prepare_queries(work, coders);
 		const ivf::SearchOptions options = {
 			.query = query_,
 			.gives_all = owner.measures_all_,
@@ -76,7 +75,7 @@ public:
 			return false;
 		for (const Segment &segment : meta_->segments.all()) {
 			owner_->has_zero_rows_ |= segment.empties > 0;
-			if (!search_->add_segment(reader_, segment))
+			if (!search_->add_segment(reader_, segment, meta_->has_former_codes(segment) ? former_query_ : query_))
 				return false;
 		}
 		while (search_->scan_lists())
@@ -121,6 +120,14 @@ public:
 	const Status &status() const { return pending_status_.is_ok() ? search_->status() : pending_status_; }
 
 private:
+	void prepare_queries(Arena work, Coders coders)
+	{
+		query_ = candidates::create<ivf::Query>(work, owner_->metric_, owner_->values_, coders.current,
+												owner_->options_.seeks_farthest);
+		former_query_ =
+			coders.former != nullptr ? candidates::create<ivf::Query>(work, *query_, *coders.former) : query_;
+	}
+
 	float graph_distance(double distance) const
 	{
 		if (query_ == nullptr)
@@ -148,10 +155,11 @@ private:
 			ivf::RowKind kind = row.entry.is_null() ? ivf::RowKind::kNull : row.dense.kind;
 			ivf::Estimate estimate = {};
 			if (kind == ivf::RowKind::kCoded && query_ != nullptr) {
+				const ivf::Query *of_centre = row.dense.centre == meta_->centre.number ? query_ : former_query_;
 				if (!row.dense.values.empty())
 					estimate = query_->of_values(row.dense.values.data());
-				else if (!row.dense.code.empty() && query_->coder() != nullptr)
-					estimate = query_->of_code(row.dense.code.data());
+				else if (!row.dense.code.empty() && of_centre->coder() != nullptr)
+					estimate = of_centre->of_code(row.dense.code.data());
 				else
 					kind = ivf::RowKind::kExtreme; /* it came after the centre, which our metapage lacks */
 			}
@@ -187,7 +195,7 @@ private:
 	const MetaPage *meta_;
 	SegmentReader reader_;
 	KthNearest nearest_;
-	const ivf::Query *query_ = nullptr;
+	const ivf::Query *query_ = nullptr, *former_query_ = nullptr; /* by the centre of the codes */
 	ivf::SearchCounters counters_ = {};
 	ivf::Search *search_;
 	ArenaVector<PendingPlace> pending_places_;
@@ -213,7 +221,7 @@ DenseSearch::DenseSearch(Relation index, OpclassTraits traits, NullableDatum que
 	if (query.isnull)
 		return;
 	query_.value = PointerGetDatum(PG_DETOAST_DATUM_COPY(query.value));
-	const DenseContent content = dense_content(traits, query_.value, nullptr);
+	const DenseContent content = dense_content(traits, query_.value);
 	const bool all_tie =
 		metric_ != Metric::kL2 && std::ranges::all_of(content.values, [](float value) { return value == 0; });
 	measures_all_ = !all_tie && (content.kind == ivf::RowKind::kExtreme || std::isinf(effort_));
@@ -231,7 +239,8 @@ candidates::Stop DenseSearch::find_nearest(uint64 k)
 			measured_.clear();
 			MemoryContextReset(work_context_);
 			MemoryContext caller = MemoryContextSwitchTo(work_context_);
-			Pass pass(*this, meta, k, measured_limit);
+			const Coders coders = read_coders(index_, meta);
+			Pass pass(*this, meta, coders, k, measured_limit);
 			const bool is_measured = pass.scan() && pass.measure();
 			is_done = is_measured && pass.is_settled() && pass.measure_last_rows();
 			MemoryContextSwitchTo(caller);

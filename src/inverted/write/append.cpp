@@ -17,13 +17,19 @@ constexpr uint32 kMostPieceElements =
 
 constexpr Size kElementBytes = PendingPiece::kElementBytes;
 
+/* The centre may have changed since the code was made. */
+bool has_current_code(const DenseContent &dense, const MetaPage &meta)
+{
+	return !dense.code.empty() && dense.centre == meta.centre.number;
+}
+
 /* Empty for sparse vectors, texts, NULL, and a dense vector that has no distance. */
-std::span<const uint8> coded_bytes_of(const ValueContent &value)
+std::span<const uint8> coded_bytes_of(const ValueContent &value, const MetaPage &meta)
 {
 	const DenseContent &dense = value.dense;
 	if (!value.is_dense())
 		return {value.codes.bytes, value.codes.size()};
-	if (!dense.code.empty() || dense.kind == ivf::RowKind::kZero)
+	if (has_current_code(dense, meta) || dense.kind == ivf::RowKind::kZero)
 		return dense.code;
 	return {reinterpret_cast<const uint8 *>(dense.values.data()), dense.values.size_bytes()};
 }
@@ -32,7 +38,7 @@ std::span<const uint8> coded_bytes_of(const ValueContent &value)
 class RowCutter {
 public:
 	RowCutter(postings::Row row, const IndexedValue &value, const MetaPage &meta)
-		: value_(value), codes_(coded_bytes_of(value)), words_(meta.has_vocabulary() ? value.words : "")
+		: value_(value), codes_(coded_bytes_of(value, meta)), words_(meta.has_vocabulary() ? value.words : "")
 	{
 		using postings::RowEntry;
 		RowEntry entry = {row.block, row.offset};
@@ -40,7 +46,7 @@ public:
 			entry.bits |= value.is_null() ? RowEntry::kNull : RowEntry::kEmpty;
 		postings::write_row(piece_.row, 0, entry);
 		piece_.total = has_codes() ? value.dimensions : value.vector.count;
-		if (has_codes() && value.is_dense() && value.dense.code.empty())
+		if (has_codes() && value.is_dense() && !has_current_code(value.dense, meta))
 			piece_.first = PendingPiece::kFloats;
 	}
 
@@ -191,13 +197,13 @@ BacklogChange append_row(Relation index, postings::Row row, const IndexedValue &
 {
 	ChainEnd end = {index, InvalidBuffer, InvalidBuffer};
 	end.lock(BUFFER_LOCK_SHARE);
-	RowCutter cutter(row, value, end.meta());
-	if (!cutter.fits_whole(BufferGetPage(end.tail)) || !end.knows_dimensions(value)) {
+	if (!RowCutter(row, value, end.meta()).fits_whole(BufferGetPage(end.tail)) || !end.knows_dimensions(value)) {
 		end.unlock();
 		end.lock(BUFFER_LOCK_EXCLUSIVE);
 	}
 	if (!end.knows_dimensions(value))
 		note_dimensions(end, value);
+	RowCutter cutter(row, value, end.meta());
 	const Backlog before = end.backlog();
 	while (!cutter.is_done()) {
 		if (cutter.fits_next(BufferGetPage(end.tail)))

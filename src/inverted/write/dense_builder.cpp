@@ -7,6 +7,7 @@
 
 #include "inverted/write/dense_builder.h"
 
+#include "inverted/write/table_rows.h"
 #include "pg/core_threads.h"
 
 extern "C" {
@@ -45,10 +46,11 @@ struct ProgressWatch {
 } /* namespace */
 
 DenseBuilder::DenseBuilder(Relation index, const MetaPage &meta)
-	: index_(index), metric_(dense_metric(meta.similarity)),
+	: index_(index), meta_(meta), metric_(dense_metric(meta.similarity)),
 	  rows_(ivf::Builder::create(pg::context_arena(CurrentMemoryContext), {&scratch_, &scratch_})),
-	  coder_(read_coder(index, meta))
+	  coder_(read_coders(index, meta_).current)
 {
+	former_rows_.init(pg::context_arena(CurrentMemoryContext), 0);
 	waiting_rows_.init(pg::context_arena(CurrentMemoryContext), 0);
 	waiting_values_.init(pg::context_arena(CurrentMemoryContext), 0);
 }
@@ -60,6 +62,8 @@ void DenseBuilder::add(postings::Row row, const ValueContent &value, bool is_nul
 		rows_->add_uncoded(row, is_null ? ivf::RowKind::kNull : dense.kind);
 	else if (dense.code.empty() && !dense.values.empty())
 		add_values(row, dense.values);
+	else if (!dense.code.empty() && dense.centre != meta_.centre.number)
+		add_former_row(row, scratch_);
 	else if (coder_ != nullptr && dense.code.size() == coder_->code_bytes() && coder_->is_valid_code(dense.code.data()))
 		rows_->add_code(row, *coder_, dense.code.data());
 	else
@@ -83,34 +87,74 @@ void DenseBuilder::add_values(postings::Row row, std::span<const float> values)
 	std::ranges::copy(values, waiting_values_.begin() + before);
 	waiting_rows_.push_back(row);
 	if (waiting_rows_.size() == kMostRows || waiting_values_.size() + dimensions_ > kMostValues)
-		learn_centre();
+		code_waiting_rows();
 }
 
-void DenseBuilder::learn_centre()
+void DenseBuilder::learn_centre(std::span<const float> rows, uint32 dimensions)
 {
-	const Size bytes = ivf::centre_bytes(dimensions_);
+	Assert(coder_ == nullptr);
+	const Size bytes = ivf::centre_bytes(dimensions);
 	new_centre_ = {static_cast<uint8 *>(palloc(bytes)), bytes};
-	pg::raise_if_error(ivf::learn_centre(metric_, dimensions_, waiting_values_, new_centre_.data()));
+	pg::raise_if_error(ivf::learn_centre(metric_, dimensions, rows, new_centre_.data()));
 	auto *coder = new (palloc(sizeof(ivf::Coder))) ivf::Coder;
-	pg::raise_if_error(coder->init(pg::context_arena(CurrentMemoryContext), metric_, dimensions_, new_centre_.data()));
+	pg::raise_if_error(coder->init(pg::context_arena(CurrentMemoryContext), metric_, dimensions, new_centre_.data()));
 	coder_ = coder;
+}
+
+void DenseBuilder::code_waiting_rows()
+{
+	learn_centre(waiting_values_, dimensions_);
 	for (uint32 i = 0; i < waiting_rows_.size(); i++)
 		add_values(waiting_rows_[i], waiting_values(i));
 	waiting_rows_.clear();
 	pfree(waiting_values_.begin());
 }
 
-void DenseBuilder::add_segment(postings::PageReader &reader, const Segment &segment)
+void DenseBuilder::add_segment(SegmentReader &reader, const Segment &segment, postings::PageWriter &writer)
 {
-	raise_if_damaged(index_, rows_->add_segment(reader, segment, coder_));
+	const auto add_page = [&](const RowMapPage &page) {
+		for (uint32 slot = 0; slot < page.count; slot++)
+			if (const postings::RowEntry entry = postings::read_row(page.content, slot); !entry.is_removed())
+				add_former_row(entry.row(), writer);
+	};
+	raise_if_damaged(index_, meta_.has_former_codes(segment) ? visit_row_map(reader, segment, add_page)
+															 : rows_->add_segment(reader, segment, coder_));
+}
+
+void DenseBuilder::add_former_row(postings::Row row, postings::PageWriter &progress)
+{
+	constexpr Size kMemoryPerRow = 64, kMostRows = 1 << 24;
+	former_rows_.push_back(row);
+	if (former_rows_.size() >= std::min(memory_ / kMemoryPerRow, kMostRows))
+		read_former_rows(progress);
+}
+
+/* Lists have their rows in no order, so a batch is sorted first. A row that is gone from the table needs no entry. */
+void DenseBuilder::read_former_rows(postings::PageWriter &progress)
+{
+	constexpr uint32 kRowsPerProgress = 16;
+	if (former_rows_.empty())
+		return;
+	std::ranges::sort(former_rows_, {}, address_of);
+	TableRows table(index_);
+	for (uint32 i = 0; i < former_rows_.size(); i++) {
+		if (IndexedValue value = {};
+			table.read(former_rows_[i], &value) && dimensions_with(meta_.dimensions, value) == meta_.dimensions)
+			add(former_rows_[i], value, value.is_null());
+		if (i % kRowsPerProgress == 0)
+			progress.report_progress();
+	}
+	table.close();
+	former_rows_.clear();
 }
 
 Segment DenseBuilder::write(postings::PageWriter &writer, uint64 number)
 {
 	/* A row is far less work than in a graph, for which the number of threads is chosen. */
 	constexpr uint64 kRowsPerNode = 16;
+	read_former_rows(writer);
 	if (!waiting_rows_.empty())
-		learn_centre();
+		code_waiting_rows();
 	if (!new_centre_.empty())
 		written_centre_ = write_centre(writer, number, new_centre_);
 	ProgressWatch watch = {&writer};

@@ -24,13 +24,15 @@ bool is_unused_page(Page page, const MetaPage &meta)
 	const PageStamp &stamp = *stamp_of(page);
 	if (stamp.page_id != kPageId || stamp.kind == kMetaPage)
 		return false;
-	if (stamp.kind == kCentrePage && stamp.number == meta.centre.number)
-		return false;
 	if (stamp.kind == kPendingPage)
 		return stamp.number < meta.retired_head.number;
-	return stamp.number == 0 ||
-		   (stamp.number != meta.writing[kFlush] && stamp.number != meta.writing[kCompaction] &&
-			meta.segments.find(stamp.number) == nullptr && meta.retired.find(stamp.number) == nullptr);
+	if (stamp.number == 0)
+		return true;
+	if (stamp.number == meta.writing[kFlush] || stamp.number == meta.writing[kCompaction])
+		return false;
+	if (stamp.kind == kCentrePage)
+		return stamp.number != meta.centre.number && stamp.number != meta.former_centre.number;
+	return meta.segments.find(stamp.number) == nullptr && meta.retired.find(stamp.number) == nullptr;
 }
 
 /* The map may name any page, even one that the caller has locked, so this never waits. */

@@ -15,6 +15,8 @@
 #include "inverted/write/merge_size.h"
 #include "inverted/write/scratch_pages.h"
 #include "inverted/write/segment_builder.h"
+#include "inverted/write/survey.h"
+#include "pages/free_space.h"
 #include "pages/merge_room.h"
 #include "pg/arena.h"
 #include "pg/injection.h"
@@ -90,7 +92,7 @@ public:
 		BufferAccessStrategy ring = inputs.count > 0 ? GetAccessStrategy(BAS_BULKREAD) : nullptr;
 		SegmentReader reader(index_, read_meta(index_), ring);
 		for (const Segment &input : inputs.all()) {
-			builder.add_segment(reader, input);
+			builder.add_segment(reader, input, *this);
 			report_progress();
 		}
 		return builder.write(*this, number_);
@@ -156,7 +158,7 @@ private:
 		if (on_progress_ != nullptr)
 			on_progress_(index_);
 		if (const Backlog backlog = read_backlog(index_); backlog.size() >= pending_limit(index_, backlog))
-			flush_beside(index_, compaction_, {.shortage_level = DEBUG1});
+			flush_beside(index_, compaction_, {.report_level = DEBUG1});
 	}
 
 	static constexpr uint64 kPagesBetweenFlushes = 256;
@@ -242,7 +244,7 @@ std::optional<Flush> fit_flush(Relation index, Flush flush, const MergeSize &run
 		flush.most_rows /= 2;
 		if (part.pages <= kFewestPages || flush.most_rows == 0) {
 			if (shortage != Shortage::kNone)
-				report_shortage(rules.shortage_level, index, size, shortage);
+				report_shortage(rules.report_level, index, size, shortage);
 			return std::nullopt;
 		}
 	}
@@ -290,13 +292,25 @@ Segment write_compaction(CompactionWriter &writer, Relation index, const MetaPag
 	return writer.merge(inputs, builder);
 }
 
+/* If all dense vectors were replaced, the file holds the old segments, the backlog and its new segment at once. With
+ * two flushes, the second reuses the pending pages of the first. */
+bool is_flushed_in_halves(const MetaPage &meta, const Backlog &backlog)
+{
+	uint64 pages = 0;
+	for (const Segment &segment : meta.segments.all())
+		pages += segment.pages;
+	return backlog.is_dense && backlog.pages > std::max(pages / 3, kMostStepPages / 3) && backlog.pages < pages;
+}
+
 uint64 flush_beside(Relation index, const Compaction &running, const MergeRules &rules)
 {
 	const Backlog backlog = read_backlog(index);
 	const uint64 rows = backlog.awaits_more_rows() ? 0 : backlog.rows;
+	const uint64 at_once = is_flushed_in_halves(read_meta(index), backlog) ? (rows + 1) / 2 : rows;
 	Flushed total;
 	while (total.read < rows && pages::has_room_to_merge()) {
-		const std::optional<Flush> flush = fit_flush(index, {rows - total.read, &running.inputs}, running.size, rules);
+		const Flush wanted = {std::min(at_once, rows - total.read), &running.inputs};
+		const std::optional<Flush> flush = fit_flush(index, wanted, running.size, rules);
 		if (!flush)
 			break;
 		in_merge_context([&] { flush_once(index, *flush, &total); });
@@ -304,15 +318,117 @@ uint64 flush_beside(Relation index, const Compaction &running, const MergeRules 
 	return total.moved;
 }
 
+/* An empty centre leaves the index without one, unless a row has just come. The metapage's lock keeps insertions out,
+ * so each pending code is known to be of one centre or the other. */
+void replace_centre(Relation index, std::span<const uint8> centre)
+{
+	SegmentWriter writer(index, kCompaction);
+	const CentrePlace place = centre.empty() ? CentrePlace{} : write_centre(writer, writer.number(), centre);
+	writer.publish({}, {}, [&](MetaPage &meta) {
+		Assert(meta.has_centre() && !meta.has_former_centre());
+		const Buffer tail = lock_tail(index, meta, BUFFER_LOCK_SHARE);
+		const uint64 pending = backlog_of(meta, BufferGetPage(tail)).rows;
+		UnlockReleaseBuffer(tail);
+		if (centre.empty() && pending > 0)
+			return;
+		meta.former_rows = meta.merged_rows + pending;
+		meta.former_centre = std::exchange(meta.centre, place);
+		meta.feature_flags |= kFormerCentreFeature;
+	});
+}
+
+/* Frees the former centre if no code refers to it. Returns whether it did. */
+bool free_former_centre(Relation index)
+{
+	const MetaPage before = read_meta(index);
+	if (!before.has_former_centre() || before.merged_rows < before.former_rows ||
+		choose_former(before.segments, before).count > 0)
+		return false;
+	change_meta(index, [](MetaPage &meta) {
+		meta.former_centre = {};
+		meta.feature_flags &= ~kFormerCentreFeature;
+	});
+	for (const BlockNumber block : before.former_centre.blocks)
+		if (block != kMetaBlock && block < before.blocks)
+			pages::record_free_page(index, block);
+	return true;
+}
+
+bool has_centre_without_rows(Relation index, const MetaPage &meta)
+{
+	return meta.has_centre() && !meta.has_former_centre() && read_backlog(index).rows == 0 &&
+		   std::ranges::none_of(meta.segments.all(), [](const Segment &segment) { return segment.terms > 0; });
+}
+
 /* Makes the compactions of one call. */
 class Compactor {
 public:
 	Compactor(Relation index, const MergeRules &rules) : index_(index), rules_(rules) {}
 
-	/* Steady insertions could keep the goal out of reach, so the rounds are counted. */
+	/* A change of the centre that was left unfinished comes first, because an index cannot have three. */
 	void run(CompactionGoal goal)
 	{
-		for (uint32 round = 0; round < kMaxSegments; round++) {
+		const bool had_former_centre = read_meta(index_).has_former_centre();
+		survey(goal);
+		compact(goal);
+		if (!free_former_centre(index_) || !had_former_centre)
+			return;
+		survey(goal);
+		compact(goal);
+		free_former_centre(index_);
+	}
+
+private:
+	void survey(CompactionGoal goal)
+	{
+		const MetaPage meta = read_meta(index_);
+		const bool keeps_pace = goal == CompactionGoal::kKeepPace;
+		if (!is_dense(meta.kind()) || goal == CompactionGoal::kDropDead || !pages::has_room_to_merge() ||
+			(keeps_pace && !is_survey_due(meta) && choose_among(meta.segments, meta, goal).count == 0))
+			return;
+		if (!keeps_pace && has_centre_without_rows(index_, meta))
+			replace_centre(index_, {});
+		in_merge_context([&] {
+			const Survey found = take_survey(index_);
+			if (goal != CompactionGoal::kOneSegment && meta.segments.count < kNeglectedSegments)
+				limit_growth(found.staying_share);
+			if (found.misfits)
+				follow_rows(found.better_centre);
+		});
+		if (is_survey_due(meta))
+			change_meta(index_, [](MetaPage &now) { now.surveyed_rows = now.merged_rows; });
+	}
+
+	/* Rows that wait for VACUUM would be written again, and the file would keep the room for them for good. New codes
+	 * are worth more growth, because a busy table always has some such rows. */
+	void limit_growth(double staying_share)
+	{
+		constexpr double kUsualShare = 0.9, kLeastShareForCodes = 0.7, kMostGrowth = 2.1;
+		may_grow_for_codes_ = staying_share >= kLeastShareForCodes;
+		if (staying_share >= kUsualShare)
+			return;
+		const PageCounts counts = count_pages(index_);
+		const double allowed = (kMostGrowth * staying_share - 1) * static_cast<double>(counts.segments);
+		most_written_ = std::max(static_cast<int64>(allowed), counts.free + counts.retired);
+	}
+
+	void follow_rows(std::span<const uint8> centre)
+	{
+		if (centre.empty()) {
+			ereport(rules_.report_level,
+					(errmsg("index \"%s\" needs REINDEX", RelationGetRelationName(index_)),
+					 errdetail("Its rows lie far from the centre of their codes, so searches are slow. It cannot "
+							   "code them again by itself, because its expression calls a user's function.")));
+		} else if (has_room({0, centre.size() / postings::kPageBytes + 1, 0})) {
+			replace_centre(index_, centre);
+			flush_pending(index_, rules_);
+		}
+	}
+
+	/* Steady insertions could keep the goal out of reach, so the rounds are counted. */
+	void compact(CompactionGoal goal)
+	{
+		for (uint32 round = 0; round < 2 * kMaxSegments; round++) {
 			const MetaPage meta = read_meta(index_);
 			const Compaction next = choose(meta, goal);
 			if (next.inputs.count == 0 || !pages::has_room_to_merge(next.size.read))
@@ -327,14 +443,20 @@ public:
 		}
 	}
 
-private:
+	static SegmentList choose_among(const SegmentList &offered, const MetaPage &meta, CompactionGoal goal)
+	{
+		const SegmentList inputs = choose_for_compaction(offered, goal, meta.kind());
+		return inputs.count > 0 || goal == CompactionGoal::kDropDead ? inputs : choose_former(offered, meta);
+	}
+
 	/* While a compaction is too large, its largest input is left alone, and the policy chooses among the others. */
 	Compaction choose(const MetaPage &meta, CompactionGoal goal)
 	{
 		for (SegmentList offered = meta.segments;;) {
-			const SegmentList inputs = choose_for_compaction(offered, goal, meta.kind());
+			const SegmentList inputs = choose_among(offered, meta, goal);
 			const MergeSize size = size_of_merge(index_, meta, inputs);
-			if (inputs.count == 0 || (size.read <= rules_.most_pages && has_room(size)))
+			if (inputs.count == 0 ||
+				(size.read <= rules_.most_pages && is_worth_its_pages(meta, inputs, size) && has_room(size)))
 				return {inputs, size};
 			const Segment *largest = offered.find(std::ranges::max(inputs.all(), {}, live_rows).number);
 			offered.entries[largest - offered.entries] = offered.entries[offered.count - 1];
@@ -342,16 +464,23 @@ private:
 		}
 	}
 
+	bool is_worth_its_pages(const MetaPage &meta, const SegmentList &inputs, const MergeSize &size) const
+	{
+		return size.written <= most_written_ || (may_grow_for_codes_ && choose_former(inputs, meta).count > 0);
+	}
+
 	bool has_room(const MergeSize &size)
 	{
 		const Shortage shortage = find_shortage(index_, size);
 		if (shortage != Shortage::kNone && !std::exchange(has_reported_, true))
-			report_shortage(rules_.shortage_level, index_, size, shortage);
+			report_shortage(rules_.report_level, index_, size, shortage);
 		return shortage == Shortage::kNone;
 	}
 
 	Relation index_;
 	MergeRules rules_;
+	uint64 most_written_ = UINT64_MAX; /* pages, by one compaction */
+	bool may_grow_for_codes_ = true;
 	bool has_reported_ = false;
 };
 

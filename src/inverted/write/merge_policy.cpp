@@ -49,7 +49,7 @@ SegmentList smallest_first(SegmentList list)
 	return list;
 }
 
-/* The most of the smallest segments that grow enough by their merge. Otherwise one that has many dead rows. */
+/* The most of the smallest segments that grow enough by their merge. */
 SegmentList choose_similar(const SegmentList &sorted, ValueKind kind)
 {
 	constexpr double kLeastGrowth = 3.5, kLeastGrowthWhenFull = 1.5;
@@ -62,9 +62,6 @@ SegmentList choose_similar(const SegmentList &sorted, ValueKind kind)
 		if (static_cast<double>(group.rows) >= growth * live_rows(segment))
 			best = group.list.count > 1 ? group : best;
 	}
-	for (const Segment &segment : sorted.all())
-		if (best.list.count == 0 && segment.dead > segment.documents / kRowsPerDeadRow)
-			best.add(segment);
 	return best.list;
 }
 
@@ -89,6 +86,12 @@ SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &cla
 SegmentList choose_for_compaction(const SegmentList &segments, CompactionGoal goal, ValueKind kind)
 {
 	const SegmentList sorted = smallest_first(segments);
+	/* It is rewritten alone, so that the next merge can reuse its pages. */
+	for (const Segment &segment : sorted.all())
+		if (is_dense(kind) && segment.dead > segment.documents / kRowsPerDeadRow)
+			return {1, {segment}};
+	if (goal == CompactionGoal::kDropDead)
+		return {};
 	if (goal == CompactionGoal::kKeepPace && is_dense(kind))
 		return choose_similar(sorted, kind);
 	MergeGroup group = {kind};
@@ -101,6 +104,15 @@ SegmentList choose_for_compaction(const SegmentList &segments, CompactionGoal go
 		group.add(segment);
 	}
 	return group.is_worthwhile(goal) ? group.list : SegmentList{};
+}
+
+SegmentList choose_former(const SegmentList &segments, const MetaPage &meta)
+{
+	MergeGroup group = {meta.kind()};
+	for (const Segment &segment : segments.all())
+		if (meta.has_former_codes(segment) && (group.list.count == 0 || group.has_room(segment)))
+			group.add(segment);
+	return group.list;
 }
 
 } /* namespace vecext::inverted */

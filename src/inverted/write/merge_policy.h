@@ -21,10 +21,17 @@ constexpr uint64 kMostFlushPages = 1024;
 SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &claimed, uint64 rows, ValueKind kind,
 							 uint64 most_pages = kMostFlushPages);
 
-/* kKeepPace is for merges beside insertions. It differs from kBalance only for dense vectors. */
-enum class CompactionGoal { kKeepPace, kBalance, kOneSegment };
+/* From so many segments on, a compaction can wait no longer for a worker or for VACUUM. */
+constexpr uint64 kNeglectedSegments = kMaxSegments / 2;
+
+/* The first two concern dense vectors. kDropDead only rewrites segments with many dead rows. kKeepPace is for merges
+ * beside insertions, and is kBalance for other kinds. */
+enum class CompactionGoal { kDropDead, kKeepPace, kBalance, kOneSegment };
 
 /* Empty if the goal is reached. It never takes all kMaxSegments, so a flush can always make room. */
 SegmentList choose_for_compaction(const SegmentList &segments, CompactionGoal goal, ValueKind kind);
+
+/* As many segments with codes of the former centre as one compaction can take. */
+SegmentList choose_former(const SegmentList &segments, const MetaPage &meta);
 
 } /* namespace vecext::inverted */

@@ -76,6 +76,8 @@ public:
 		return status;
 	}
 
+	const Coder &coder() const { return coder_; }
+
 	Status verify()
 	{
 		const Result<const uint64_t *> hashes = verify_segment(store.arena(), store, segments.at(0), &coder_);
@@ -103,7 +105,7 @@ public:
 			options.query = &query;
 			Search *search = Search::create(store.arena(), options, *this, counters);
 			for (const postings::Segment &segment : segments)
-				search->add_segment(store, segment);
+				search->add_segment(store, segment, &query);
 			while (search->scan_lists()) {
 			}
 			found.clear();

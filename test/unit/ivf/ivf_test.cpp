@@ -114,6 +114,37 @@ TEST(Ivf, IsNotBlurredByOutliers)
 	EXPECT_LT(index.counters.fine_codes, kIvfQueries * 300);
 }
 
+/* By the rows and by their codes. */
+std::pair<double, double> misfits_of(const Coder &coder, std::span<const Values> rows)
+{
+	Values flat;
+	std::vector<uint8_t> codes(rows.size() * coder.code_bytes());
+	for (size_t i = 0; i < rows.size(); i++) {
+		flat.insert(flat.end(), rows[i].begin(), rows[i].end());
+		coder.encode(rows[i].data(), &codes[i * coder.code_bytes()]);
+	}
+	return {coder.misfit(flat).value(), coder.misfit_of_codes(codes).value()};
+}
+
+TEST(Ivf, TellsWhetherItsCentreFits)
+{
+	std::vector<Values> rows = draw_vectors(456, 64, 50, 1);
+	const DenseRows index(Metric::kL2, rows);
+	const std::span<Values> sample = std::span(rows).last(256);
+	const auto expect_fit = [&](const char *which) {
+		const auto [by_rows, by_codes] = misfits_of(index.coder(), sample);
+		EXPECT_LT(std::max(by_rows, by_codes), 1.05) << which;
+	};
+	expect_fit("like the first rows");
+	for (Values &row : sample.first(100))
+		std::ranges::transform(row, row.begin(), [](float value) { return value + 30; });
+	expect_fit("a minority is far away");
+	const auto [by_rows, by_codes] = misfits_of(index.coder(), sample.first(100));
+	EXPECT_GT(std::min(by_rows, by_codes), 20);
+	std::ranges::fill(sample.first(200), Values(64, 30));
+	expect_fit("most rows are one placeholder");
+}
+
 TEST(Ivf, SearchesSeveralSegmentsAndTheirMerge)
 {
 	std::vector<Values> rows = draw_vectors(5000, 96, 30, 1);

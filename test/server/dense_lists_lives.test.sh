@@ -1,0 +1,111 @@
+#!/usr/bin/env bash
+# dense_lists_lives.test.sh: lists follow their rows. Odd first rows and new models leave neither slow searches nor a
+# large file behind.
+# shellcheck source=test/server/inverted/models.sh
+. "$(dirname "$0")/inverted/models.sh"
+
+server_start main fsync=off wal_keep_size=1GB wal_consistency_checking=generic max_standby_streaming_delay=-1
+load_models
+
+model_table "$(rows_of 1 600)"
+must -c "DELETE FROM items" -c "VACUUM items" "INSERT INTO items $(rows_of 2 3000); SELECT inverted_merge('items_v')"
+as_new "test rows came first" 2
+
+model_table "$(rows_of 1 0)"
+must "INSERT INTO items SELECT -i FROM generate_series(1, 1600) i"
+must "BEGIN; INSERT INTO items VALUES (0, array_fill(1, '{128}')); SELECT inverted_merge('items_v'); ROLLBACK"
+must -c "INSERT INTO items $(rows_of 2 3000)" "VACUUM items"
+as_new "one row among NULLs was rolled back" 2
+
+model_table "SELECT id, v * array_fill(20, '{128}')::vector FROM embedded(1, 1, 2500) UNION ALL $(rows_of 1 8000 2501)"
+as_new "the first rows of a build are long" 1
+before=$(segment_numbers)
+must "VACUUM items"
+is "$(segment_numbers)" "$before" "VACUUM keeps the centre of that build"
+
+model_table "$(rows_of 1 1500) UNION ALL $(rows_of 2 3000 1501)"
+before=$(segment_numbers)
+must -c "VACUUM items" "VACUUM items"
+is "$(segment_numbers)" "$before" "two models side by side cause no work"
+
+for index in "v vector_ip_ops|v <#>" "(v::halfvec(128)) halfvec_cosine_ops|v::halfvec(128) <=>"; do
+	model_table "$(rows_of 1 3000)" "${index%|*}"
+	must -c "$(change_to 2)" "VACUUM items"
+	as_new "a new model, by ${index#*|}" 2 "${index#*|}"
+done
+
+model_table "$(rows_of 1 600)" "v vector_l2_ops" 2000
+must "INSERT INTO items $(rows_of 2 5000 601)"
+eventually "inverted_pending_rows('items_v') < 2000"
+ok "a worker replaces the centre without VACUUM" eventually "excess(2) <= 2"
+
+must "CREATE FUNCTION own(v vector) RETURNS vector IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN v; END'"
+model_table "$(rows_of 1 2000)" "(own(v)::vector(128)) vector_l2_ops"
+must "$(change_to 2)"
+like "$(sql "VACUUM items" 2>&1)" 'WARNING: +index "items_v" needs REINDEX' "VACUUM runs no function of a user, and says what to do"
+is "$(sql -c "REINDEX INDEX items_v" "VACUUM items" 2>&1)" "" "REINDEX ends the warning"
+
+# The old rows lie in TOAST, where some have been pruned. A standby still sees the others.
+model_table "$(rows_of 1 0)"
+must "ALTER TABLE items SET (toast_tuple_target = 128), ADD filler text, ALTER filler SET STORAGE PLAIN,
+		ALTER filler SET DEFAULT repeat('x', 1600);
+	INSERT INTO items $(rows_of 1 1000); SELECT inverted_merge('items_v'); DELETE FROM items WHERE id <= 200"
+toast=$(sql "SELECT reltoastrelid::regclass FROM pg_class WHERE relname = 'items'")
+must "VACUUM $toast"
+is "$(sql "SELECT count(*) FROM $toast")" 800 "deleted rows have lost their values"
+server_standby standby main
+nearest="SET enable_seqscan = off; SELECT id FROM items ORDER BY v <-> (SELECT v FROM embedded(1, 8001, 8001)) LIMIT 5;"
+use standby
+wanted=$(sql "$nearest")
+coproc reader { psql -XAtq 2>&1; }
+echo "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;" >&"${reader[1]}"
+read -r _ <&"${reader[0]}"
+use main
+must "INSERT INTO items $(rows_of 2 5000 1001)"
+# This snapshot keeps the deleted rows from being pruned, which would stop the replay.
+PGAPPNAME=holder sql "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT pg_sleep(600) FROM meaning LIMIT 1" >/dev/null 2>&1 &
+eventually "count(*) = 1 FROM pg_stat_activity WHERE application_name = 'holder' AND backend_xmin IS NOT NULL"
+must -c "DELETE FROM items WHERE id <= 1000" "SELECT inverted_merge('items_v')"
+is "$(stats rows)" 4800 "new codes leave out only the rows that are gone"
+wait_for_replay main standby
+use main
+echo "$nearest COMMIT;" >&"${reader[1]}"
+is "$(head -n 5 <&"${reader[0]}")" "$wanted" "an old snapshot on a standby finds its rows among them"
+echo '\q' >&"${reader[1]}"
+must "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'holder'"
+server_stop standby
+
+# Without room for the large segment, the index keeps both centres.
+model_table "$(rows_of 1 600)"
+must "INSERT INTO items $(rows_of 2 7000 601)"
+tight="SET maintenance_work_mem = '1MB'; SET temp_file_limit = 0"
+like "$(sql -c "$tight" "SELECT inverted_merge('items_v')" 2>&1)" "skipping a merge" "a change of the centre can lack room"
+must "INSERT INTO items $(rows_of 2 8000 7001)"
+server_crash main
+server_start main fsync=off
+ok "an index with two centres is clean after a crash, and keeps its recall" sql "SELECT excess(2)"
+must "VACUUM items"
+as_new "VACUUM has finished that change" 2
+is "$(stats unlisted_pages)" 0 "the former centre leaves no page behind"
+
+# The snapshot of a worker could keep VACUUM from removing the old rows.
+vacuum_alone() {
+	eventually "count(*) = 0 FROM pg_stat_activity WHERE backend_type = 'vecext merge worker'" || bail_out "a worker goes on"
+	must "VACUUM items"
+}
+for limit in 1000000 1000; do
+	model_table "$(rows_of 1 8000)" "v vector_l2_ops" $limit
+	built=$(stats index_bytes)
+	for model in 2 3 4; do
+		must "$(change_to $model)"
+		vacuum_alone
+	done
+	for part in 0 1 2 3 0 1; do
+		must -c "UPDATE items SET v = v + direction(4) - direction(4) WHERE id % 4 = $part" "SELECT inverted_merge('items_v')"
+		vacuum_alone
+	done
+	at_most "$(stats index_bytes)" $((built * 5 / 2)) "limit $limit: replaced rows leave the file within 2.5 times a new one"
+	as_new "limit $limit: after three models" 4
+done
+is "$(grep -c ERROR "$(server_log main)")" 0 "nothing has failed"
+done_testing
