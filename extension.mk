@@ -13,7 +13,7 @@ BUILD = build
 CORE_LIB = $(BUILD)/core/libvecext_core.a
 
 SOURCES = $(sort $(wildcard src/*.cpp src/pg/*.cpp src/pg/*/*.cpp src/types/*.cpp src/payload/*.cpp src/payload/*/*.cpp \
-	src/pages/*.cpp src/candidates/*.cpp src/hnsw/*.cpp src/hnsw/*/*.cpp \
+	src/workers/*.cpp src/pages/*.cpp src/candidates/*.cpp src/hnsw/*.cpp src/hnsw/*/*.cpp \
 	src/inverted/*.cpp src/inverted/*/*.cpp src/search/*/*.cpp src/foreign/*.cpp src/versions/*.cpp src/guards/*.cpp))
 # Most sources are compiled in groups (cmake/unity.py), unless UNITY=no is given or Python is
 # missing. Graph walks stay apart, so that other code cannot change what is inlined in them.

@@ -25,6 +25,7 @@ extern "C" {
 #include "foreign/transaction.h"
 #include "foreign/paths.h"
 #include "hnsw/access_method.h"
+#include "hnsw/admin/recall_job.h"
 #include "hnsw/column_guard.h"
 #include "hnsw/copy/use.h"
 #include "hnsw/gpu_helper.h"
@@ -34,9 +35,8 @@ extern "C" {
 #include "inverted/access_method.h"
 #include "inverted/pages/options.h"
 #include "pages/index_references.h"
-#include "pages/merge_launcher.h"
+#include "pages/merge_job.h"
 #include "pages/merge_room.h"
-#include "pages/merge_worker.h"
 #include "pages/placement.h"
 #include "payload/payload_outdated.h"
 #include "payload/read/listing.h"
@@ -59,6 +59,8 @@ extern "C" {
 #include "search/plan/vector_path.h"
 #include "search/run/lazy_merge.h"
 #include "versions/text_indexes.h"
+#include "workers/launcher.h"
+#include "workers/shared_state.h"
 
 namespace vecext {
 
@@ -227,14 +229,14 @@ void on_shmem_request()
 {
 	if (earlier_hooks.shmem_request)
 		earlier_hooks.shmem_request();
-	pages::request_launcher_memory();
+	workers::request_shared_state();
 }
 
 void on_shmem_startup()
 {
 	if (earlier_hooks.shmem_startup)
 		earlier_hooks.shmem_startup();
-	pages::attach_launcher_memory();
+	workers::create_shared_state();
 }
 
 void set_hooks()
@@ -286,9 +288,9 @@ void _PG_init(void)
 	MarkGUCPrefixReserved("vecext");
 	vecext::hnsw::define_hnsw_options();
 	vecext::inverted::define_inverted_options();
-	vecext::pages::register_merges(vecext::inverted::kMethod);
-	vecext::pages::register_merges(vecext::hnsw::kMethod);
-	vecext::pages::define_merge_launcher();
+	vecext::workers::define_launcher();
+	vecext::hnsw::define_recall_job();
+	vecext::pages::define_merge_job(vecext::hnsw::kMethod, vecext::inverted::kMethod);
 	vecext::pages::define_placement(vecext::hnsw::kMethod, vecext::inverted::kMethod);
 	vecext::pages::define_index_references();
 	vecext::pg::list_rows = vecext::payload::list_matching_rows;

@@ -16,7 +16,7 @@ extern "C" {
 #include "hnsw/write/lost_nodes.h"
 #include "hnsw/write/merge.h"
 #include "hnsw/write/pace.h"
-#include "pages/merge_worker.h"
+#include "pages/merge_job.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/pages/pending_append.h"

@@ -74,12 +74,12 @@ bool build_for_a_while(Relation index)
 	return more;
 }
 
-/* Merges and builds take turns, unless the merge would use the copy. With a copy, the worker merges only what is due. */
+/* Merges and builds take turns, unless the merge would use the copy. */
 bool work_for_a_while(Relation index)
 {
 	const bool builds_first = want_copy_for_changes(index, count_pending(index));
 	const CopyState copy = find_entry(index).state();
-	const bool is_due = copy < CopyState::kWanted || is_merge_due(index);
+	const bool is_due = is_merge_due(index);
 	if (is_due && builds_first && build_for_a_while(index))
 		return true;
 	const bool merges = is_due && merge_for_a_while(index);

@@ -12,7 +12,7 @@ extern "C" {
 #include "inverted/write/append.h"
 #include "inverted/write/merge.h"
 #include "pages/locks.h"
-#include "pages/merge_worker.h"
+#include "pages/merge_job.h"
 
 namespace vecext::inverted {
 

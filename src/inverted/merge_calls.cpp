@@ -6,7 +6,6 @@
 extern "C" {
 #include "access/relation.h"
 #include "pgstat.h"
-#include "storage/ipc.h"
 }
 
 #include "inverted/pages/options.h"
@@ -15,7 +14,7 @@ extern "C" {
 #include "pages/inspect.h"
 #include "pages/locks.h"
 #include "pages/merge_room.h"
-#include "pages/merge_worker.h"
+#include "workers/worker.h"
 
 namespace vecext::inverted {
 
@@ -25,14 +24,7 @@ namespace {
  * TRUNCATE or REINDEX, behind which all users of the table would wait. */
 void give_way(Relation /*index*/)
 {
-	constexpr int kMillisecondsBetweenLooks = 200;
-	static TimestampTz last_look;
-	const TimestampTz now = GetCurrentTimestamp();
-	if (!TimestampDifferenceExceeds(last_look, now, kMillisecondsBetweenLooks))
-		return;
-	last_look = now;
-	if (pages::should_give_way())
-		proc_exit(0);
+	workers::give_way_if_asked();
 }
 
 /* Merges of dense vectors read their table. Others lock that before the index, so this must not wait. */

@@ -2,6 +2,7 @@
  * loader.cpp: see loader.h.
  */
 #include <algorithm>
+#include <utility>
 
 #include "pages/loader.h"
 
@@ -11,25 +12,20 @@ extern "C" {
 #include "access/reloptions.h"
 #include "access/table.h"
 #include "access/tableam.h"
-#include "access/xact.h"
 #include "access/xlog.h"
 #include "commands/defrem.h"
 #include "optimizer/optimizer.h"
 #include "pgstat.h"
 #include "storage/ipc.h"
-#include "storage/pmsignal.h"
-#include "tcop/tcopprot.h"
 #include "utils/memutils.h"
-
-PGDLLEXPORT void vecext_loader_main(Datum argument);
 }
 
 #include "pages/kernel_cache.h"
 #include "pages/locks.h"
-#include "pages/merge_worker.h"
 #include "pages/placed_files.h"
-#include "pg/as_owner.h"
 #include "pg/storage/buffer_pool.h"
+#include "workers/launcher.h"
+#include "workers/process.h"
 
 namespace vecext::pages {
 
@@ -63,10 +59,8 @@ Placement placement_in_catalog(HeapTuple row, TupleDesc columns)
 /* Opens no index, so that a visit to thousands of loaded ones stays cheap. Sorted by their OIDs. */
 std::span<PlacedFile> placed_in_catalog()
 {
-	auto *found =
-		static_cast<PlacedFile *>(MemoryContextAlloc(TopMemoryContext, sizeof(PlacedFile) * kMostPlacedFiles));
+	auto *found = static_cast<PlacedFile *>(palloc(sizeof(PlacedFile) * kMostPlacedFiles));
 	size_t count = 0;
-	StartTransactionCommand();
 	Relation catalog = table_open(RelationRelationId, AccessShareLock);
 	TableScanDesc scan = table_beginscan_catalog(catalog, 0, nullptr);
 	while (HeapTuple row = heap_getnext(scan, ForwardScanDirection)) {
@@ -80,7 +74,6 @@ std::span<PlacedFile> placed_in_catalog()
 	}
 	table_endscan(scan);
 	table_close(catalog, AccessShareLock);
-	CommitTransactionCommand();
 	std::ranges::sort(found, found + count, {}, &PlacedFile::index);
 	return {found, count};
 }
@@ -108,14 +101,6 @@ void enter_in_list(std::span<PlacedFile> wanted)
 					  errdetail("Further indexes stay cold.")));
 }
 
-void set_load_state(Oid index, LoadState state)
-{
-	change_placed_files([&](PlacedFiles &list) {
-		if (PlacedFile *placed = list.find(index))
-			placed->state = state;
-	});
-}
-
 /* ---- one index ---- */
 
 /* Of `blocks`, those from `next` to `pinned` are pinned. Those from `first_cached` to `end` are cached. */
@@ -125,6 +110,14 @@ struct Load {
 	BlockNumber next, pinned, first_cached, end;
 	PlacedBlocks blocks = {};
 };
+
+/* The visit that this worker is making. */
+struct {
+	MemoryContext memory;          /* null between visits */
+	std::span<PlacedFile> indexes; /* those that are left; the first is being loaded */
+	Load load;
+	int naps_left;
+} visit;
 
 BlockNumber within_room(BlockNumber wanted, int64 room)
 {
@@ -147,7 +140,7 @@ void report_misfit(Relation index, const PlacedFile &placed)
 /* Gives the index the room that others leave, and finds out what is still to be read. */
 void begin_load(Relation index, Load *load)
 {
-	MemoryContext transaction = MemoryContextSwitchTo(TopMemoryContext);
+	MemoryContext transaction = MemoryContextSwitchTo(visit.memory);
 	load->blocks = placed_blocks_of(index);
 	MemoryContextSwitchTo(transaction);
 	const BlockNumber blocks = load->blocks.count;
@@ -223,12 +216,12 @@ bool is_as_listed(Relation index, const PlacedFile &placed)
 		   pg::is_same_file(pg::relation_file(index), placed.file);
 }
 
-enum class TurnEnd { kDone, kMore, kBusy, kChanged, kClaimed };
+enum class LoadEnd { kDone, kMore, kBusy, kChanged, kFailed };
 
-TurnEnd load_while_locked(Relation index, Load *load)
+LoadEnd load_while_locked(Relation index, Load *load)
 {
 	if (!is_as_listed(index, load->placed))
-		return TurnEnd::kChanged;
+		return LoadEnd::kChanged;
 	InvalidateCatalogSnapshot(); /* it would hold back VACUUM */
 	if (!load->has_begun)
 		begin_load(index, load);
@@ -239,97 +232,118 @@ TurnEnd load_while_locked(Relation index, Load *load)
 	while (load_step(index, load)) {
 		CHECK_FOR_INTERRUPTS();
 		if (GetCurrentTimestamp() >= until)
-			return TurnEnd::kMore;
+			return LoadEnd::kMore;
 	}
-	return TurnEnd::kDone;
+	return LoadEnd::kDone;
 }
 
-TurnEnd take_turn(Load *load)
+LoadEnd load_for_a_while(Load *load)
 {
-	if (!PostmasterIsAlive())
-		proc_exit(1);
-	SetCurrentStatementStartTimestamp();
-	StartTransactionCommand();
-	/* Replay ends the sessions of a database that it drops, and allows no such lock. */
-	TurnEnd end = !RecoveryInProgress() && database_is_claimed() ? TurnEnd::kClaimed : TurnEnd::kBusy;
-	if (end == TurnEnd::kBusy && ConditionalLockRelationOid(load->placed.index, AccessShareLock)) {
-		/* So that the keeper knows whom to blame if even opening the index fails. */
-		if (!load->has_begun && load->placed.state == LoadState::kDue)
-			set_load_state(load->placed.index, LoadState::kLoading);
-		Relation index = try_relation_open(load->placed.index, NoLock);
-		end = load_while_locked(index, load);
-		if (index != nullptr)
-			relation_close(index, NoLock);
-	}
-	CommitTransactionCommand();
+	if (!ConditionalLockRelationOid(load->placed.index, AccessShareLock))
+		return LoadEnd::kBusy;
+	Relation index = try_relation_open(load->placed.index, NoLock);
+	const LoadEnd end = load_while_locked(index, load);
+	if (index != nullptr)
+		relation_close(index, NoLock);
 	return end;
 }
 
 /* A load that was cut short begins again at the next visit. Whoever changed the index asks for that. */
-void end_load(const Load &load, TurnEnd end)
+void end_load(const Load &load, LoadEnd end)
 {
-	if (end == TurnEnd::kDone)
-		return set_load_state(load.placed.index, LoadState::kLoaded);
 	change_placed_files([&](PlacedFiles &list) {
 		PlacedFile *placed = list.find(load.placed.index);
-		if (placed != nullptr && end == TurnEnd::kChanged) {
+		if (placed == nullptr)
+			return;
+		if (end == LoadEnd::kDone) {
+			placed->state = LoadState::kLoaded;
+		} else if (end == LoadEnd::kChanged) {
 			*placed = list.files[--list.count];
-		} else if (placed != nullptr && placed->state == LoadState::kLoading) {
+		} else if (end == LoadEnd::kFailed) {
+			placed->state = LoadState::kFailed;
+			placed->pinned = placed->cached = 0;
+		} else if (placed->state == LoadState::kLoading) {
 			placed->state = LoadState::kDue;
 			placed->cached = placed->pinned;
 		}
 	});
 }
 
-/* False if the loader must leave the database. */
-bool load_index(const PlacedFile &placed, int *naps_left)
+/* ---- a visit ---- */
+
+/* An error ends the loader. Its index is not tried again, so that the next visit gets to the others. */
+void end_load_at_exit(int code, Datum /*argument*/)
 {
-	Load load = {placed, false, 0, 0, 0, 0};
-	TurnEnd end = take_turn(&load);
-	for (; end == TurnEnd::kMore || (end == TurnEnd::kBusy && (*naps_left)-- > 0); end = take_turn(&load))
-		if (end == TurnEnd::kBusy)
-			nap(kMillisecondsPerNap);
-	end_load(load, end);
-	return end != TurnEnd::kClaimed;
+	if (visit.indexes.empty())
+		return;
+	const bool has_failed = code != 0 && !workers::was_terminated();
+	end_load(visit.load, has_failed ? LoadEnd::kFailed : LoadEnd::kBusy);
+	if (has_failed)
+		request_visit(MyDatabaseId);
 }
 
-/* Pinned indexes come first. They are looked at in each visit, because they may have grown. */
-void visit_database()
+/* Pinned indexes are looked at in each visit, because they may have grown. */
+bool is_settled(const PlacedFile &placed)
 {
-	const std::span<PlacedFile> indexes = placed_in_catalog();
-	enter_in_list(indexes);
+	return placed.state == LoadState::kFailed ||
+		   (placed.state == LoadState::kLoaded && placed.placement == Placement::kCached && placed.fits());
+}
+
+void go_on_with(std::span<PlacedFile> indexes)
+{
+	visit.indexes = indexes;
+	if (!indexes.empty())
+		visit.load = {indexes.front(), false, 0, 0, 0, 0};
+}
+
+void begin_visit()
+{
+	static bool has_exit_callback;
+	create_placed_files();
+	if (!std::exchange(has_exit_callback, true))
+		before_shmem_exit(end_load_at_exit, 0);
+	forget_dropped_databases(workers::list_databases());
+	visit.memory = AllocSetContextCreate(TopMemoryContext, "vecext loader", ALLOCSET_DEFAULT_SIZES);
+	visit.naps_left = kNapsPerVisit;
+	MemoryContext transaction = MemoryContextSwitchTo(visit.memory);
+	const std::span<PlacedFile> listed = placed_in_catalog();
+	MemoryContextSwitchTo(transaction);
+	enter_in_list(listed);
+	const std::span<PlacedFile> due(listed.begin(), std::remove_if(listed.begin(), listed.end(), is_settled));
+	std::ranges::sort(due, {}, [](const PlacedFile &placed) {
+		return std::pair(placed.placement != Placement::kPinned, placed.index);
+	});
+	go_on_with(due);
+	workers::call_launcher(); /* the keeper may have new pins to keep */
+}
+
+workers::TurnEnd take_turn_of_loader(const workers::Job & /*job*/)
+{
 	pgstat_report_activity(STATE_RUNNING, "loading indexes");
-	int naps_left = kNapsPerVisit;
-	for (const Placement placement : {Placement::kPinned, Placement::kCached})
-		for (const PlacedFile &placed : indexes) {
-			const bool is_settled =
-				placed.state == LoadState::kFailed ||
-				(placed.state == LoadState::kLoaded && placement == Placement::kCached && placed.fits());
-			if (placed.placement == placement && !is_settled && !load_index(placed, &naps_left))
-				return;
-		}
+	if (visit.memory == nullptr) {
+		begin_visit();
+	} else if (const LoadEnd end = load_for_a_while(&visit.load); end == LoadEnd::kBusy && visit.naps_left-- > 0) {
+		nap(kMillisecondsPerNap);
+	} else if (end != LoadEnd::kMore) {
+		end_load(visit.load, end);
+		go_on_with(visit.indexes.subspan(1));
+	}
+	if (!visit.indexes.empty())
+		return workers::TurnEnd::kMore;
+	MemoryContextDelete(std::exchange(visit.memory, nullptr));
+	return workers::TurnEnd::kDone;
 }
 
 } /* namespace */
 
-BackgroundWorkerHandle *start_loader(Oid database)
+void define_loader()
 {
-	BackgroundWorker worker = database_worker("vecext loader", "vecext_loader_main", database);
-	worker.bgw_start_time = BgWorkerStart_ConsistentState; /* standbys load their indexes too */
-	worker.bgw_notify_pid = MyProcPid;
-	worker.bgw_main_arg = ObjectIdGetDatum(database);
-	BackgroundWorkerHandle *handle = nullptr;
-	return !IsBinaryUpgrade && RegisterDynamicBackgroundWorker(&worker, &handle) ? handle : nullptr;
+	workers::define_job(workers::JobKind::kLoad, take_turn_of_loader);
+}
+
+void request_visit(Oid database)
+{
+	workers::request({workers::JobKind::kLoad, database});
 }
 
 } /* namespace vecext::pages */
-
-void vecext_loader_main(Datum argument)
-{
-	pqsignal(SIGTERM, die);
-	pqsignal(SIGHUP, SIG_IGN);
-	BackgroundWorkerUnblockSignals();
-	vecext::pg::connect_worker(DatumGetObjectId(argument));
-	vecext::pages::visit_database();
-	proc_exit(0);
-}

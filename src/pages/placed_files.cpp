@@ -2,152 +2,57 @@
  * placed_files.cpp: see placed_files.h.
  */
 #include <algorithm>
+#include <atomic>
 
 #include "pages/placed_files.h"
 
 extern "C" {
 #include "storage/dsm.h"
 #include "storage/ipc.h"
-#include "storage/latch.h"
-#include "storage/shmem.h"
-#include "storage/spin.h"
-#include "utils/timestamp.h"
 }
 
-#include "pages/placement_keeper.h"
+#include "pg/spare_shared_memory.h"
 
 namespace vecext::pages {
 
 namespace {
 
-struct KeeperDesk {
-	slock_t mutex;
-	Latch *keeper;          /* null while there is none */
-	TimestampTz last_start; /* of one that has yet to come */
-	dsm_handle list;        /* DSM_HANDLE_INVALID before the first keeper */
-	VisitRequests requests;
-
-	bool has_requests() const { return requests.everywhere || requests.count > 0; }
-};
-
-KeeperDesk *desk;
 PlacedFiles *attached_list;
 
-template <class F> auto at_desk(F f)
+/* Null if the spare shared memory is used up. */
+std::atomic<dsm_handle> *handle_of_list()
 {
-	attach_visit_requests();
-	SpinLockAcquire(&desk->mutex);
-	const auto result = f();
-	SpinLockRelease(&desk->mutex);
-	return result;
-}
-
-/* A keeper that is terminated leaves a request, so that another one comes. */
-void leave_desk(int exit_code, Datum)
-{
-	at_desk([&] {
-		if (desk->keeper != MyLatch)
-			return false;
-		desk->keeper = nullptr;
-		return desk->requests.everywhere |= exit_code != 0;
-	});
-}
-
-void create_list()
-{
-	dsm_segment *segment = dsm_create(sizeof(PlacedFiles), 0);
-	dsm_pin_segment(segment);
-	dsm_pin_mapping(segment);
-	attached_list = static_cast<PlacedFiles *>(dsm_segment_address(segment));
-	attached_list->pinned_room = 0;
-	attached_list->count = 0;
-	LWLockInitialize(&attached_list->lock, LWLockNewTrancheId());
-	const dsm_handle handle = dsm_segment_handle(segment);
-	at_desk([&] { return desk->list = handle; });
+	static_assert(DSM_HANDLE_INVALID == 0, "new shared memory is zero");
+	static void *handle = pg::spare_shared_memory("vecext placed files", sizeof(std::atomic<dsm_handle>));
+	return static_cast<std::atomic<dsm_handle> *>(handle);
 }
 
 } /* namespace */
 
-void attach_visit_requests()
+void create_placed_files()
 {
-	if (desk != nullptr)
+	if (placed_files() != nullptr)
 		return;
-	LWLockAcquire(AddinShmemInitLock, LW_EXCLUSIVE);
-	bool found = false;
-	desk = static_cast<KeeperDesk *>(ShmemInitStruct("vecext placement", sizeof(KeeperDesk), &found));
-	if (!found) {
-		*desk = {};
-		SpinLockInit(&desk->mutex);
-	}
-	LWLockRelease(AddinShmemInitLock);
+	if (handle_of_list() == nullptr)
+		ereport(ERROR, (errcode(ERRCODE_OUT_OF_MEMORY), errmsg("out of shared memory for the list of placed indexes"),
+						errhint("Restart the server.")));
+	dsm_segment *segment = dsm_create(sizeof(PlacedFiles), 0);
+	dsm_pin_segment(segment);
+	dsm_pin_mapping(segment);
+	attached_list = static_cast<PlacedFiles *>(dsm_segment_address(segment));
+	attached_list->pinned_room = pinned_room_by_setting();
+	attached_list->count = 0;
+	LWLockInitialize(&attached_list->lock, LWLockNewTrancheId());
+	*handle_of_list() = dsm_segment_handle(segment);
 }
 
-void request_visit(Oid database)
+void forget_dropped_databases(std::span<const workers::Database> databases)
 {
-	at_desk([&] {
-		VisitRequests &requests = desk->requests;
-		if (std::count(requests.databases, requests.databases + requests.count, database) > 0)
-			return false;
-		if (requests.count == kMostVisitRequests)
-			return requests.everywhere = true;
-		requests.databases[requests.count++] = database;
-		return true;
-	});
-	start_keeper_if_requested();
-}
-
-void request_visits_everywhere()
-{
-	at_desk([] { return desk->requests.everywhere = true; });
-	start_keeper_if_requested();
-}
-
-/* Many sessions may ask at once. They must not fill the worker slots with keepers. */
-void start_keeper_if_requested()
-{
-	const TimestampTz now = GetCurrentTimestamp();
-	Latch *keeper = nullptr;
-	const bool starts = at_desk([&] {
-		keeper = desk->has_requests() ? desk->keeper : nullptr;
-		if (!desk->has_requests() || keeper != nullptr || std::abs(now - desk->last_start) < USECS_PER_SEC)
-			return false;
-		desk->last_start = now;
-		return true;
-	});
-	if (keeper != nullptr)
-		SetLatch(keeper);
-	if (starts)
-		start_placement_keeper();
-}
-
-bool become_keeper()
-{
-	before_shmem_exit(leave_desk, 0);
-	const bool is_first = at_desk([] {
-		desk->last_start = 0;
-		desk->keeper = desk->keeper == nullptr ? MyLatch : desk->keeper;
-		return desk->keeper == MyLatch;
-	});
-	if (is_first && placed_files() == nullptr)
-		create_list();
-	return is_first;
-}
-
-bool resign_as_keeper()
-{
-	return at_desk([] {
-		if (!desk->has_requests())
-			desk->keeper = nullptr;
-		return desk->keeper == nullptr;
-	});
-}
-
-VisitRequests take_visit_requests()
-{
-	return at_desk([] {
-		const VisitRequests taken = desk->requests;
-		desk->requests = {};
-		return taken;
+	change_placed_files([&](PlacedFiles &list) {
+		const auto is_gone = [&](const PlacedFile &placed) {
+			return !std::ranges::binary_search(databases, placed.file.database, {}, &workers::Database::id);
+		};
+		list.count = std::remove_if(list.files, list.files + list.count, is_gone) - list.files;
 	});
 }
 
@@ -163,7 +68,7 @@ PlacedFiles *placed_files()
 {
 	if (attached_list != nullptr)
 		return attached_list;
-	const dsm_handle handle = at_desk([] { return desk->list; });
+	const dsm_handle handle = handle_of_list() != nullptr ? handle_of_list()->load() : DSM_HANDLE_INVALID;
 	dsm_segment *segment = handle == DSM_HANDLE_INVALID ? nullptr : dsm_attach(handle);
 	if (segment == nullptr)
 		return nullptr;

@@ -1,43 +1,17 @@
 /*
- * placed_files.h: what sessions, the placement keeper and the loader share: requests for visits to
- * databases, and the list of indexes that are not cold.
+ * placed_files.h: the list of indexes that are not cold, which sessions, the placement keeper and the loader share.
  *
- * Neither needs a preloaded library. The requests take a few hundred bytes of PostgreSQL's spare
- * shared memory, under a spinlock. The list is a dynamic segment that the first keeper makes, under
- * an LWLock. No other lock is taken under either. Both end with the server.
+ * It needs no preloaded library. The list is a dynamic segment that the first loader makes, and it ends with the
+ * server. No other lock is taken under its LWLock.
  */
 #pragma once
 
 #include <span>
 
 #include "pages/placement.h"
+#include "workers/catalog.h"
 
 namespace vecext::pages {
-
-/* ---- requests ---- */
-
-constexpr int kMostVisitRequests = 64;
-
-struct VisitRequests {
-	bool everywhere;
-	int count;
-	Oid databases[kMostVisitRequests];
-};
-
-/* Afterwards the requests below raise no error. */
-void attach_visit_requests();
-
-/* They wake the keeper or start one, and never wait. Without a free worker slot the request stays. */
-void request_visit(Oid database);
-void request_visits_everywhere();
-void start_keeper_if_requested();
-
-/* For the keeper. There is one at a time, and it cannot resign while a request waits. */
-bool become_keeper();
-bool resign_as_keeper();
-VisitRequests take_visit_requests();
-
-/* ---- the list ---- */
 
 constexpr uint32 kMostPlacedFiles = 16384;
 
@@ -67,8 +41,14 @@ struct PlacedFiles {
 	PlacedFile *find(Oid index); /* in this database; null if it is not listed */
 };
 
-/* Null until there was a keeper. */
+/* Null until there was a loader. */
 PlacedFiles *placed_files();
+
+/* For the loader. It does nothing if the list exists. */
+void create_placed_files();
+
+/* For the keeper and the loader. `databases` are those of workers::list_databases(). */
+void forget_dropped_databases(std::span<const workers::Database> databases);
 
 /* For the keeper and the loader. `f` must not wait. */
 template <class F> void change_placed_files(F f)

@@ -13,6 +13,7 @@ extern "C" {
 #include "utils/timestamp.h"
 }
 
+#include "pages/loader.h"
 #include "pages/placed_files.h"
 #include "pages/placement_keeper.h"
 #include "pg/settings.h"
@@ -61,7 +62,6 @@ void note_use(Relation index)
 	if (find_placed_file(RelationGetRelid(index), &placed) && placed.file.number == now.file &&
 		placed.placement == now.placement) {
 		known = now;
-		start_keeper_if_requested();
 	} else if (TimestampDifferenceExceeds(last_request, GetCurrentTimestamp(), kMillisecondsBetweenRequests) &&
 			   !are_placed_files_full()) {
 		last_request = GetCurrentTimestamp();
@@ -92,6 +92,7 @@ void define_placement(const IndexMethod &first, const IndexMethod &second)
 	placed_methods[0] = &first;
 	placed_methods[1] = &second;
 	RegisterXactCallback(on_transaction_end, nullptr);
+	define_loader();
 	define_placement_keeper();
 }
 
@@ -167,10 +168,8 @@ Placement placement_named(const char *name)
 
 void place_at_commit(Placement placement)
 {
-	if (placement == Placement::kCold)
-		return;
-	attach_visit_requests(); /* the commit must not fail */
-	visits_at_commit = true;
+	if (placement != Placement::kCold)
+		visits_at_commit = true;
 }
 
 } /* namespace vecext::pages */

@@ -1,7 +1,7 @@
 /*
  * placement.h: the index option `placement`, and the events after which it is carried out.
  *
- * A session only asks for a visit to its database (placed_files.h). It does so when it commits a
+ * A session only asks for a visit to its database (loader.h). It does so when it commits a
  * build, a change or a drop of a placed index, and when it plans with one that nobody has seen yet.
  * The README says how the workers go on from there.
  */

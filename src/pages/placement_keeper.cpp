@@ -7,65 +7,44 @@
 #include "pages/placement_keeper.h"
 
 extern "C" {
-#include "access/heapam.h"
-#include "access/table.h"
-#include "access/tableam.h"
-#include "access/xact.h"
 #include "access/xlog.h"
 #include "access/xlogrecovery.h"
-#include "catalog/pg_database.h"
-#include "pgstat.h"
-#include "postmaster/bgworker.h"
-#include "postmaster/interrupt.h"
-#include "storage/ipc.h"
-#include "storage/latch.h"
-#include "tcop/tcopprot.h"
 #include "utils/memutils.h"
-
-PGDLLEXPORT void vecext_placement_keeper_main(Datum argument);
 }
 
 #include "pages/loader.h"
 #include "pages/placed_files.h"
 #include "pg/storage/buffer_pool.h"
+#include "workers/launcher.h"
 
 namespace vecext::pages {
 
 namespace {
 
-/* Milliseconds. */
-constexpr int kNapWhileEvicting = 20, kNapWhileIdle = 250;
-constexpr int kBetweenRounds = 500;    /* of visits, however often sessions ask */
-constexpr int kBetweenReviews = 30000; /* for growth, busy indexes and what a standby has replayed */
-constexpr int kBeforeResigning = 5000;
-constexpr int kWithoutSlot = 30000; /* the keeper itself may have the only one that is left */
+using workers::clock_now;
+using workers::Milliseconds;
 
-constexpr int kInvalidDatabase = -2; /* the connection limit of one whose DROP was interrupted */
-
-bool is_library_preloaded;
+constexpr Milliseconds kNapWhileEvicting = 20, kNapWhileIdle = 250;
+constexpr Milliseconds kBetweenReviews = 30000; /* for growth, busy indexes and what a standby has replayed */
 
 struct Keeper {
-	List *round = NIL; /* databases that the loader has yet to visit */
-	BackgroundWorkerHandle *loader = nullptr;
-	TimestampTz no_slot_since = 0;
-	TimestampTz last_round = 0, last_review = GetCurrentTimestamp();
+	Milliseconds last_review = clock_now();
 	XLogRecPtr reviewed_wal = InvalidXLogRecPtr;
 	uint64 clock = 0, refreshed_clock = 0;
 	bool has_turned_during_visits = false; /* the clock; it may have evicted what the loader had just read */
 	bool is_standby = RecoveryInProgress();
 };
 
-bool has_passed(TimestampTz since, int milliseconds)
+/* The pages of a dropped database go missing too, and no loader could connect to it. */
+void request_visits_to(const List *wanted)
 {
-	return std::abs(GetCurrentTimestamp() - since) >= int64{milliseconds} * 1000;
-}
-
-/* Frees the list. */
-void request_visits_to(List *databases)
-{
-	for (int i = 0; i < list_length(databases); i++)
-		request_visit(list_nth_oid(databases, i));
-	list_free(databases);
+	if (wanted == NIL)
+		return;
+	const std::span<const workers::Database> databases = workers::list_databases();
+	forget_dropped_databases(databases);
+	for (const workers::Database &database : databases)
+		if (database.allows_connections && list_member_oid(wanted, database.id))
+			request_visit(database.id);
 }
 
 /* ---- pinned pages ---- */
@@ -92,7 +71,8 @@ PinnedFile *find_pinned(std::span<PinnedFile> sorted, const pg::RelationFile &fi
 
 std::span<PinnedFile> sorted_pinned_files()
 {
-	static auto *files = static_cast<PinnedFile *>(palloc(sizeof(PinnedFile) * kMostPlacedFiles));
+	static auto *files =
+		static_cast<PinnedFile *>(MemoryContextAlloc(TopMemoryContext, sizeof(PinnedFile) * kMostPlacedFiles));
 	size_t count = 0;
 	change_placed_files([&](PlacedFiles &list) {
 		for (const PlacedFile &placed : list.all())
@@ -136,7 +116,7 @@ bool follow_clock(Keeper &keeper)
 	const uint64 before = keeper.clock;
 	keeper.clock = pg::clock_position();
 	const bool has_turned = keeper.clock - keeper.refreshed_clock >= static_cast<uint64>(NBuffers);
-	const bool is_visiting = keeper.loader != nullptr || keeper.round != NIL;
+	const bool is_visiting = workers::has_jobs(workers::JobKind::kLoad);
 	if (has_turned || (keeper.has_turned_during_visits && !is_visiting)) {
 		keeper.has_turned_during_visits = is_visiting;
 		keeper.refreshed_clock = keeper.clock;
@@ -173,100 +153,6 @@ void follow_pinned_memory()
 	request_visits_to(databases);
 }
 
-/* ---- visits ---- */
-
-/* A visit to a template would delay CREATE DATABASE, so only a session there can ask for one. */
-bool gets_visit(const FormData_pg_database &database, const VisitRequests &requests)
-{
-	if (!database.datallowconn || database.datconnlimit == kInvalidDatabase)
-		return false;
-	return (requests.everywhere && !database.datistemplate) ||
-		   std::count(requests.databases, requests.databases + requests.count, database.oid) > 0;
-}
-
-/* Also forgets the files of dropped databases. */
-List *databases_to_visit(const VisitRequests &requests)
-{
-	List *existing = NIL, *chosen = NIL;
-	MemoryContext lasting = CurrentMemoryContext;
-	StartTransactionCommand();
-	Relation catalog = table_open(DatabaseRelationId, AccessShareLock);
-	TableScanDesc scan = table_beginscan_catalog(catalog, 0, nullptr);
-	while (HeapTuple row = heap_getnext(scan, ForwardScanDirection)) {
-		const auto *database = reinterpret_cast<Form_pg_database>(GETSTRUCT(row));
-		existing = lappend_oid(existing, database->oid);
-		MemoryContext transaction = MemoryContextSwitchTo(lasting);
-		if (gets_visit(*database, requests))
-			chosen = lappend_oid(chosen, database->oid);
-		MemoryContextSwitchTo(transaction);
-	}
-	table_endscan(scan);
-	table_close(catalog, AccessShareLock);
-	change_placed_files([&](PlacedFiles &list) {
-		const auto is_gone = [&](const PlacedFile &placed) { return !list_member_oid(existing, placed.file.database); };
-		list.count = std::remove_if(list.files, list.files + list.count, is_gone) - list.files;
-	});
-	CommitTransactionCommand();
-	MemoryContextSwitchTo(lasting);
-	return chosen;
-}
-
-/* An error ends the loader. Its index is not tried again, so that the others get their turn. */
-void reap_loader(Keeper &keeper)
-{
-	pid_t pid = 0;
-	if (keeper.loader == nullptr || GetBackgroundWorkerPid(keeper.loader, &pid) != BGWH_STOPPED)
-		return;
-	pfree(keeper.loader);
-	keeper.loader = nullptr;
-	Oid database = InvalidOid;
-	change_placed_files([&](PlacedFiles &list) {
-		for (PlacedFile &placed : list.all())
-			if (placed.state == LoadState::kLoading) {
-				placed.state = LoadState::kFailed;
-				placed.pinned = placed.cached = 0;
-				database = placed.file.database;
-			}
-	});
-	if (database != InvalidOid)
-		request_visit(database);
-}
-
-/* Once the round is given up, the next query of an index asks again. */
-void wait_for_slot(Keeper &keeper)
-{
-	if (keeper.no_slot_since == 0)
-		keeper.no_slot_since = GetCurrentTimestamp();
-	if (!has_passed(keeper.no_slot_since, kWithoutSlot))
-		return;
-	ereport(LOG, (errmsg("cached and pinned indexes are not loaded, because no worker slot is free"),
-				  errhint("Raise max_worker_processes.")));
-	list_free(keeper.round);
-	keeper.round = NIL;
-	keeper.no_slot_since = 0;
-}
-
-void send_loader(Keeper &keeper)
-{
-	reap_loader(keeper);
-	if (keeper.loader != nullptr)
-		return;
-	if (keeper.round == NIL && has_passed(keeper.last_round, kBetweenRounds)) {
-		const VisitRequests requests = take_visit_requests();
-		if (requests.everywhere || requests.count > 0) {
-			keeper.round = databases_to_visit(requests);
-			keeper.last_round = GetCurrentTimestamp();
-		}
-	}
-	if (keeper.round == NIL)
-		return;
-	keeper.loader = start_loader(linitial_oid(keeper.round));
-	if (keeper.loader == nullptr)
-		return wait_for_slot(keeper);
-	keeper.no_slot_since = 0;
-	keeper.round = list_delete_first(keeper.round);
-}
-
 /* ---- what no session asks for ---- */
 
 void review_databases(Keeper &keeper)
@@ -274,9 +160,9 @@ void review_databases(Keeper &keeper)
 	const XLogRecPtr wal = keeper.is_standby ? GetXLogReplayRecPtr(nullptr) : GetXLogInsertRecPtr();
 	const bool has_changed = wal != keeper.reviewed_wal;
 	keeper.reviewed_wal = wal;
-	keeper.last_review = GetCurrentTimestamp();
+	keeper.last_review = clock_now();
 	if (has_changed && keeper.is_standby)
-		return request_visits_everywhere();
+		return workers::request_everywhere(workers::JobKind::kLoad);
 	List *databases = NIL;
 	change_placed_files([&](PlacedFiles &list) {
 		for (const PlacedFile &placed : list.all())
@@ -297,93 +183,41 @@ void reload_after_promotion(Keeper &keeper)
 				placed.cached = 0;
 			}
 	});
-	request_visits_everywhere();
+	workers::request_everywhere(workers::JobKind::kLoad);
 }
 
 bool is_keeper_needed(const Keeper &keeper)
 {
-	bool is_needed = keeper.is_standby || keeper.loader != nullptr || keeper.round != NIL ||
-					 !has_passed(keeper.last_round, kBeforeResigning);
+	const auto needs_keeper = [](const PlacedFile &placed) {
+		return placed.placement == Placement::kPinned || placed.state == LoadState::kDue;
+	};
+	bool is_needed = keeper.is_standby;
 	if (!is_needed)
-		change_placed_files([&](PlacedFiles &list) {
-			is_needed = std::ranges::any_of(list.all(), [](const PlacedFile &placed) {
-				return placed.placement == Placement::kPinned || placed.state == LoadState::kDue;
-			});
-		});
+		change_placed_files([&](PlacedFiles &list) { is_needed = std::ranges::any_of(list.all(), needs_keeper); });
 	return is_needed;
 }
 
-void keep_placements()
+Milliseconds keep_placements()
 {
-	Keeper keeper;
-	for (;;) {
-		CHECK_FOR_INTERRUPTS();
-		if (ConfigReloadPending) {
-			ConfigReloadPending = false;
-			ProcessConfigFile(PGC_SIGHUP);
-		}
-		follow_pinned_memory();
-		if (keeper.is_standby && !RecoveryInProgress())
-			reload_after_promotion(keeper);
-		if (has_passed(keeper.last_review, kBetweenReviews))
-			review_databases(keeper);
-		const bool is_evicting = follow_clock(keeper);
-		send_loader(keeper);
-		if (!is_keeper_needed(keeper) && resign_as_keeper())
-			return;
-		(void)WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH,
-						is_evicting ? kNapWhileEvicting : kNapWhileIdle, PG_WAIT_EXTENSION);
-		ResetLatch(MyLatch);
-	}
-}
-
-BackgroundWorker keeper_worker(int restart_seconds)
-{
-	BackgroundWorker worker = {};
-	worker.bgw_flags = BGWORKER_SHMEM_ACCESS | BGWORKER_BACKEND_DATABASE_CONNECTION;
-	worker.bgw_start_time = BgWorkerStart_ConsistentState;
-	worker.bgw_restart_time = restart_seconds;
-	snprintf(worker.bgw_library_name, sizeof worker.bgw_library_name, "vecext");
-	snprintf(worker.bgw_function_name, sizeof worker.bgw_function_name, "vecext_placement_keeper_main");
-	snprintf(worker.bgw_name, BGW_MAXLEN, "vecext placement keeper");
-	snprintf(worker.bgw_type, BGW_MAXLEN, "vecext placement keeper");
-	return worker;
+	if (placed_files() == nullptr)
+		return workers::kNoMoreWork;
+	static Keeper keeper;
+	follow_pinned_memory();
+	if (!is_keeper_needed(keeper))
+		return workers::kNoMoreWork;
+	workers::connect_launcher();
+	if (keeper.is_standby && !RecoveryInProgress())
+		reload_after_promotion(keeper);
+	if (clock_now() - keeper.last_review >= kBetweenReviews)
+		review_databases(keeper);
+	return follow_clock(keeper) ? kNapWhileEvicting : kNapWhileIdle;
 }
 
 } /* namespace */
 
-/* PostgreSQL forgets a worker that has ended normally. After a crash, the merge launcher asks for another. */
 void define_placement_keeper()
 {
-	constexpr int kRestartSeconds = 5;
-	is_library_preloaded = process_shared_preload_libraries_in_progress;
-	BackgroundWorker worker = keeper_worker(kRestartSeconds);
-	if (is_library_preloaded && !IsBinaryUpgrade)
-		RegisterBackgroundWorker(&worker);
-}
-
-void start_placement_keeper()
-{
-	BackgroundWorker worker = keeper_worker(BGW_NEVER_RESTART);
-	if (!IsBinaryUpgrade)
-		RegisterDynamicBackgroundWorker(&worker, nullptr);
+	workers::define_duty(keep_placements);
 }
 
 } /* namespace vecext::pages */
-
-void vecext_placement_keeper_main(Datum)
-{
-	using namespace vecext::pages;
-	pqsignal(SIGTERM, die);
-	pqsignal(SIGHUP, SignalHandlerForConfigReload);
-	BackgroundWorkerUnblockSignals();
-	BackgroundWorkerInitializeConnection(nullptr, nullptr, 0);
-	MemoryContextSwitchTo(TopMemoryContext);
-	const bool is_first = placed_files() == nullptr;
-	if (become_keeper()) {
-		if (is_first && is_library_preloaded)
-			request_visits_everywhere();
-		keep_placements();
-	}
-	proc_exit(0);
-}

@@ -1,10 +1,9 @@
 /*
- * placement_keeper.h: the one worker of a server that sends the loader to databases and keeps
- * pinned pages in shared buffers.
+ * placement_keeper.h: the launcher's duty (src/workers) that keeps pinned pages in shared buffers, and asks for the
+ * visits that no session asks for.
  *
- * It belongs to no database and holds no lock, pin or snapshot while it waits. It keeps a page by
- * raising its usage count once in each round of the clock, so an idle server gives it no work. It
- * ends when nothing is pinned or due, except on a standby, where it watches for replayed changes.
+ * It keeps a page by raising its usage count once in each round of the clock, so an idle server gives it no work. It
+ * lets the launcher end when nothing is pinned or due, except on a standby, where it watches for replayed changes.
  */
 #pragma once
 
@@ -12,10 +11,7 @@
 
 namespace vecext::pages {
 
-/* In _PG_init: a preloaded library has a keeper as soon as the server accepts connections. */
+/* In _PG_init. */
 void define_placement_keeper();
-
-/* Does nothing if no worker slot is free. */
-void start_placement_keeper();
 
 } /* namespace vecext::pages */

@@ -82,7 +82,7 @@ hnsw_table 100 "pending_limit = 100000"
 prewarm
 insert 101 200
 stop_at "copy step:10" merge "SELECT hnsw_merge('items_v')"
-pkill -P "$(head -n 1 "$(server_data pauses)/postmaster.pid")" -f 'vecext copy keeper'
+pkill -P "$(head -n 1 "$(server_data pauses)/postmaster.pid")" -f 'vecext launcher'
 eventually "not built" copy_state "the copy is dropped under a merge"
 resume
 is "$(missed_rows)" 0 "each row is found on pages"
@@ -115,7 +115,7 @@ for name in coded scalar rounded; do
 			expected=$(sql "SET enable_indexscan = off; SET vecext.enable_filtered_scan = off; $nearest")
 			stop_at "$point" "$name, search" "$nearest" "SET vecext.enable_filtered_scan = off; SET enable_sort = off"
 			if [ $event = drop ]; then
-				pkill -P "$(head -n 1 "$(server_data pauses)/postmaster.pid")" -f 'vecext copy keeper'
+				pkill -P "$(head -n 1 "$(server_data pauses)/postmaster.pid")" -f 'vecext launcher'
 				eventually "not built" copy_state "the copy is dropped under a search"
 			else
 				sql "VACUUM items"

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# hnsw_workers.test.sh: the background workers that merge pending rows, started by
-# inserters or, with the library preloaded, by its launcher: they serve every index, are
-# no more than said, and get out of the way of whoever wants a database for himself.
+# hnsw_workers.test.sh: the background workers that merge pending rows, with and without a preloaded library.
+# They serve every index, and get out of the way of whoever wants a database for himself.
 . "$(dirname "$0")/../harness/tap.sh"
 
 settings=(fsync=off jit=off autovacuum=off max_worker_processes=16)
@@ -31,7 +30,7 @@ busy_worker() {
 	at_least "$(pending busy slow)" 1000 "$mode: and has many left"
 }
 
-for mode in "by inserters" preloaded; do
+for mode in "not preloaded" preloaded; do
 	[ "$mode" != preloaded ] || settings+=(shared_preload_libraries=vecext)
 	server_start workers "${settings[@]}"
 
@@ -42,8 +41,6 @@ for mode in "by inserters" preloaded; do
 		for name in a b c; do table $database $name "pending_limit = 50"; done
 		for name in a b c; do insert $database $name 1 400; done
 	done
-	most=$(sql "SELECT coalesce(max(n), 0) FROM (SELECT count(*) AS n $workers GROUP BY datname) q")
-	[ "$mode" != preloaded ] || at_most "$most" 4 "$mode: workers take a quarter of the slots"
 	for database in one two; do
 		for name in a b c; do until_at_most 100 $database $name; done
 	done

@@ -144,7 +144,12 @@ answers "SELECT buffered_bytes + cached_bytes = bytes FROM relation_memory('smal
 server_stop standby
 use main
 sql "DROP INDEX small_s; ALTER INDEX small_v SET (placement = cold)"
-answers "$workers" 0 "the workers end when nothing is pinned"
+restart "${settings[@]}"
+sql "ALTER INDEX small_v SET (placement = pinned)"
+is_loaded small_v "without preloading, a pinned index is loaded too"
+sql "ALTER INDEX small_v SET (placement = cold)"
+answers "$workers" 0 "and the workers end when nothing is pinned"
+restart "${preloaded[@]}"
 
 # ---- maintenance ----
 

@@ -87,7 +87,7 @@ struct CopyDirectory {
 	std::atomic<bool> reads_wal;
 	std::atomic<XLogRecPtr> wal_read; /* the changes before it are queued in the copies */
 	TimeLineID timeline;
-	Oid followed[kMostCopies]; /* the databases that have a follower, under the spinlock */
+	Oid unused[kMostCopies]; /* sessions that still have the library of 0.4.0 share the directory, and expect these */
 
 	std::span<CopyEntry> in_use() { return {entries, used.load()}; }
 };

@@ -1,62 +1,41 @@
 /*
  * follower.cpp: see follower.h.
  */
-#include <algorithm>
-
 #include "hnsw/copy/follower.h"
 
 extern "C" {
 #include "access/relation.h"
-#include "access/xact.h"
 #include "access/xlog.h"
 #include "pgstat.h"
-#include "postmaster/bgworker.h"
-#include "postmaster/interrupt.h"
-#include "storage/ipc.h"
-#include "tcop/tcopprot.h"
 #include "utils/timestamp.h"
-
-PGDLLEXPORT void vecext_copy_follower_main(Datum argument);
 }
 
 #include "hnsw/copy/build.h"
 #include "hnsw/copy/replay.h"
-#include "pages/merge_worker.h"
-#include "pg/as_owner.h"
+#include "workers/worker.h"
 
 namespace vecext::hnsw {
 
 namespace {
 
 constexpr long kFollowerNapMilliseconds = 5;
-constexpr int kFollowerIdleMilliseconds = 2000, kBuilderIdleMilliseconds = 50;
+/* Replay is likely to go on, and a new worker would cost more than a wait. */
+constexpr int kStandbyIdleMilliseconds = 2000;
 /* A copy that was not searched for so long only collects its changes. */
 constexpr uint32 kFollowedSeconds = 60;
 
-/* Replaces one database in the list of those with a follower. False if the new one is there already, or
- * the old one is not. InvalidOid is a free place. */
-bool replace_followed(Oid old_database, Oid new_database)
-{
-	bool replaced = false;
-	with_directory([&](CopyDirectory &directory) {
-		Oid *place = std::ranges::find(directory.followed, old_database);
-		replaced = place != std::end(directory.followed) &&
-				   (new_database == InvalidOid || std::ranges::count(directory.followed, new_database) == 0);
-		if (replaced)
-			*place = new_database;
-	});
-	return replaced;
-}
-
-void stop_following(int, Datum database)
-{
-	replace_followed(DatumGetObjectId(database), InvalidOid);
-}
+/* The worker's place in the directory, and what it has met since it last did some work. */
+struct {
+	uint32 next_entry;
+	uint32 entries_without_work;
+	bool has_met_lock;
+	TimestampTz idle_since;
+} follower;
 
 bool needs_follower(const EntryRef &ref)
 {
 	const CopyState state = ref.state();
-	if (state < CopyState::kWanted || ref.entry->database != MyDatabaseId || ref.entry->index == InvalidOid)
+	if (state < CopyState::kWanted || ref.entry->database != MyDatabaseId)
 		return false;
 	if (state != CopyState::kReady)
 		return true;
@@ -66,9 +45,10 @@ bool needs_follower(const EntryRef &ref)
 }
 
 /* The caller has locked the entry's index, which may be gone or have another file by now. False if VACUUM
- * has the index; a later search asks again. */
+ * has the index. */
 bool work_on_entry(const EntryRef &ref, Oid relid)
 {
+	pgstat_report_activity(STATE_RUNNING, "updating the packed copy of an hnsw index");
 	bool worked = true;
 	Relation index = try_relation_open(relid, NoLock);
 	InvalidateCatalogSnapshot(); /* replay of a VACUUM would conflict with it */
@@ -83,78 +63,56 @@ bool work_on_entry(const EntryRef &ref, Oid relid)
 	return worked;
 }
 
-/* False also if replay or a session has locked the index, or waits to. */
-bool follow_in_transaction(const EntryRef &ref)
+/* After a pass over all entries that found nothing to do. */
+workers::TurnEnd wait_for_replay_or_end()
 {
-	const Oid relid = ref.entry->index;
-	SetCurrentStatementStartTimestamp();
-	StartTransactionCommand();
-	const bool may_stay = RecoveryInProgress() || !pages::database_is_claimed();
-	bool worked = may_stay && relid != InvalidOid && ConditionalLockRelationOid(relid, AccessShareLock);
-	if (worked) {
-		pgstat_report_activity(STATE_RUNNING, "updating the packed copy of an hnsw index");
-		worked = work_on_entry(ref, relid);
-	}
-	CommitTransactionCommand();
-	pgstat_report_activity(STATE_IDLE, nullptr);
-	return worked;
+	const bool has_met_lock = follower.has_met_lock;
+	const TimestampTz now = GetCurrentTimestamp(), idle_since = follower.idle_since != 0 ? follower.idle_since : now;
+	const bool waits = RecoveryInProgress() && !TimestampDifferenceExceeds(idle_since, now, kStandbyIdleMilliseconds) &&
+					   !workers::is_slot_wanted();
+	follower = {follower.next_entry, 0, false, waits ? idle_since : 0};
+	if (!waits)
+		return has_met_lock ? workers::TurnEnd::kBusy : workers::TurnEnd::kDone;
+	nap(kFollowerNapMilliseconds);
+	return workers::TurnEnd::kMore;
 }
 
-/* One turn for each copy that needs it. False if none had one. */
-bool follow_each_copy()
+/* A turn works on one copy. They take turns, so a large one does not keep the others waiting. */
+workers::TurnEnd take_turn_of_follower(const workers::Job & /*job*/)
 {
-	bool worked = false;
-	for (CopyEntry &entry : copy_directory()->in_use()) {
+	if (copy_directory() == nullptr)
+		return workers::TurnEnd::kDone;
+	const std::span<CopyEntry> entries = copy_directory()->in_use();
+	while (follower.entries_without_work < entries.size()) {
+		CopyEntry &entry = entries[follower.next_entry++ % entries.size()];
 		const EntryRef ref = {&entry, entry.generation};
-		if (needs_follower(ref) && follow_in_transaction(ref))
-			worked = true;
-	}
-	return worked;
-}
-
-void follow_copies()
-{
-	const int patience = RecoveryInProgress() ? kFollowerIdleMilliseconds : kBuilderIdleMilliseconds;
-	TimestampTz worked_at = GetCurrentTimestamp();
-	while (!TimestampDifferenceExceeds(worked_at, GetCurrentTimestamp(), patience)) {
-		if (ConfigReloadPending != 0) {
-			ConfigReloadPending = 0;
-			ProcessConfigFile(PGC_SIGHUP);
+		const Oid relid = entry.index;
+		follower.entries_without_work++;
+		if (relid == InvalidOid || !needs_follower(ref))
+			continue;
+		if (ConditionalLockRelationOid(relid, AccessShareLock)) {
+			if (work_on_entry(ref, relid)) {
+				follower = {follower.next_entry, 0, false, 0};
+				return workers::TurnEnd::kMore;
+			}
+			UnlockRelationOid(relid, AccessShareLock);
 		}
-		if (follow_each_copy())
-			worked_at = GetCurrentTimestamp();
-		nap(kFollowerNapMilliseconds);
+		follower.has_met_lock = true;
 	}
+	return wait_for_replay_or_end();
 }
 
 } /* namespace */
 
+void define_follower()
+{
+	workers::define_job(workers::JobKind::kCopy, take_turn_of_follower);
+}
+
 void ask_for_follower(Relation index, CopyEntry &entry)
 {
 	entry.index = RelationGetRelid(index);
-	bool runs = false;
-	with_directory([&](CopyDirectory &directory) { runs = std::ranges::count(directory.followed, MyDatabaseId) > 0; });
-	if (runs)
-		return;
-	BackgroundWorker worker = pages::database_worker("vecext copy follower", "vecext_copy_follower_main", MyDatabaseId);
-	worker.bgw_start_time = BgWorkerStart_ConsistentState;
-	worker.bgw_main_arg = ObjectIdGetDatum(MyDatabaseId);
-	RegisterDynamicBackgroundWorker(&worker, nullptr);
+	workers::request({workers::JobKind::kCopy, MyDatabaseId});
 }
 
 } /* namespace vecext::hnsw */
-
-void vecext_copy_follower_main(Datum argument)
-{
-	using namespace vecext::hnsw;
-	pqsignal(SIGTERM, die);
-	pqsignal(SIGHUP, SignalHandlerForConfigReload);
-	BackgroundWorkerUnblockSignals();
-	const Oid database = DatumGetObjectId(argument);
-	if (copy_directory() != nullptr && replace_followed(InvalidOid, database)) {
-		before_shmem_exit(stop_following, argument);
-		vecext::pg::connect_worker(database);
-		follow_copies();
-	}
-	proc_exit(0);
-}

@@ -5,28 +5,25 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
+#include <utility>
+
 extern "C" {
 #include "access/xlog.h"
-#include "pgstat.h"
-#include "postmaster/bgworker.h"
-#include "postmaster/interrupt.h"
 #include "storage/ipc.h"
-#include "tcop/tcopprot.h"
-#include "utils/timestamp.h"
-
-PGDLLEXPORT void vecext_copy_keeper_main(Datum argument);
 }
 
 #include "hnsw/copy/machine_memory.h"
 #include "hnsw/copy/replay.h"
 #include "hnsw/copy/shared_copy.h"
 #include "pg/injection.h"
+#include "workers/launcher.h"
 
 namespace vecext::hnsw {
 
 namespace {
 
-constexpr long kKeeperNapMilliseconds = 1000, kMillisecondsBetweenWalReads = 20;
+constexpr workers::Milliseconds kBetweenInspections = 1000, kBetweenWalReads = 20;
 /* Copies grow only while a fifth of the memory stays available. Below a tenth they are dropped. */
 constexpr uint64 kReserveDivisor = 5, kShortageDivisor = 10;
 
@@ -190,16 +187,22 @@ void serve_request(CopyEntry &entry, HeldCopy &held)
 	});
 }
 
-/* False if there is another keeper. */
+bool has_requested_copy(CopyDirectory &directory)
+{
+	const auto is_requested = [](const CopyEntry &entry) { return entry.state == CopyState::kRequested; };
+	return std::ranges::any_of(directory.in_use(), is_requested);
+}
+
+/* False if there is nothing to keep, or the keeper of an older library is still at work. */
 bool take_office()
 {
-	bool taken = false;
+	bool is_keeper = false;
 	with_directory([&](CopyDirectory &directory) {
-		taken = directory.keeper == nullptr;
-		if (taken)
+		if (directory.keeper == nullptr && has_requested_copy(directory))
 			directory.keeper = MyLatch;
+		is_keeper = directory.keeper == MyLatch;
 	});
-	return taken;
+	return is_keeper;
 }
 
 /* A request either comes before this or finds no keeper and starts one. */
@@ -226,60 +229,50 @@ void drop_held_copies(int, Datum)
 	});
 }
 
-/* Until the latch is set or the nap is over. A standby reads WAL meanwhile. */
-void wait_for_work()
+void inspect_copies(CopyDirectory &directory)
 {
-	const TimestampTz end = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kKeeperNapMilliseconds);
-	bool woken = false;
-	while (!woken && GetCurrentTimestamp() < end) {
-		const bool more = read_replayed_wal();
-		const long nap = RecoveryInProgress() ? kMillisecondsBetweenWalReads : kKeeperNapMilliseconds;
-		const int events =
-			WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, more ? 0 : nap, PG_WAIT_EXTENSION);
-		woken = (events & WL_LATCH_SET) != 0 || nap == kKeeperNapMilliseconds;
-	}
-	ResetLatch(MyLatch);
+	drop_copies_of_removed_files();
+	drop_copies_after_promotion();
+	enforce_limits();
+	read_replayed_wal(); /* the first copy of a standby starts from here */
+	for (CopyEntry &entry : directory.in_use())
+		serve_request(entry, held_copies[&entry - directory.entries]);
+	free_dropped_copies();
 }
 
-void keep_copies()
+/* The launcher also wakes for each job, and an inspection costs a system call for each copy. */
+workers::Milliseconds keep_copies()
 {
+	static workers::Milliseconds inspected_at;
+	static uint32 inspected_drops;
+	static bool has_exit_callback;
 	if (copy_directory() == nullptr || !take_office())
-		return;
-	before_shmem_exit(drop_held_copies, 0);
+		return workers::kNoMoreWork;
+	if (!std::exchange(has_exit_callback, true))
+		before_shmem_exit(drop_held_copies, 0);
 	CopyDirectory &directory = *copy_directory();
-	for (;;) {
-		CHECK_FOR_INTERRUPTS();
-		if (ConfigReloadPending) {
-			ConfigReloadPending = false;
-			ProcessConfigFile(PGC_SIGHUP);
+	const workers::Milliseconds now = workers::clock_now();
+	if (now - inspected_at >= kBetweenInspections || directory.drops != inspected_drops ||
+		has_requested_copy(directory)) {
+		inspected_at = now;
+		inspected_drops = directory.drops;
+		inspect_copies(directory);
+		if (resign_if_idle()) {
+			free_dropped_copies();
+			return workers::kNoMoreWork;
 		}
-		drop_copies_of_removed_files();
-		drop_copies_after_promotion();
-		enforce_limits();
-		read_replayed_wal(); /* the first copy of a standby starts from here */
-		for (CopyEntry &entry : directory.in_use())
-			serve_request(entry, held_copies[&entry - directory.entries]);
-		free_dropped_copies();
-		if (resign_if_idle())
-			return;
-		wait_for_work();
 	}
-}
-
-bool start_keeper()
-{
-	BackgroundWorker worker = {};
-	worker.bgw_flags = BGWORKER_SHMEM_ACCESS;
-	worker.bgw_start_time = BgWorkerStart_ConsistentState;
-	worker.bgw_restart_time = BGW_NEVER_RESTART;
-	snprintf(worker.bgw_library_name, sizeof worker.bgw_library_name, "vecext");
-	snprintf(worker.bgw_function_name, sizeof worker.bgw_function_name, "vecext_copy_keeper_main");
-	snprintf(worker.bgw_name, BGW_MAXLEN, "vecext copy keeper");
-	snprintf(worker.bgw_type, BGW_MAXLEN, "vecext copy keeper");
-	return RegisterDynamicBackgroundWorker(&worker, nullptr);
+	if (read_replayed_wal())
+		return 0;
+	return RecoveryInProgress() ? kBetweenWalReads : kBetweenInspections - (now - inspected_at);
 }
 
 } /* namespace */
+
+void define_copy_keeper()
+{
+	workers::define_duty(keep_copies);
+}
 
 void request_segment(const EntryRef &ref, const CopyShape &shape, uint64 bytes)
 {
@@ -295,7 +288,7 @@ void request_segment(const EntryRef &ref, const CopyShape &shape, uint64 bytes)
 	});
 	if (keeper != nullptr)
 		SetLatch(keeper);
-	bool comes = keeper != nullptr || start_keeper();
+	bool comes = keeper != nullptr || workers::call_launcher();
 	const uint32 end = now_in_seconds() + kPatienceSeconds;
 	while (comes && ref.state() == CopyState::kRequested && now_in_seconds() < end) {
 		nap(2);
@@ -308,12 +301,3 @@ void request_segment(const EntryRef &ref, const CopyShape &shape, uint64 bytes)
 }
 
 } /* namespace vecext::hnsw */
-
-void vecext_copy_keeper_main(Datum)
-{
-	pqsignal(SIGTERM, die);
-	pqsignal(SIGHUP, SignalHandlerForConfigReload);
-	BackgroundWorkerUnblockSignals();
-	vecext::hnsw::keep_copies();
-	proc_exit(0);
-}

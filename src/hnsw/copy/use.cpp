@@ -13,10 +13,11 @@ extern "C" {
 #include "hnsw/copy/build.h"
 #include "hnsw/copy/changes.h"
 #include "hnsw/copy/follower.h"
+#include "hnsw/copy/keeper.h"
 #include "hnsw/copy/refresh.h"
 #include "hnsw/copy/search_counts.h"
 #include "hnsw/pages/seen_pages.h"
-#include "pages/merge_worker.h"
+#include "pages/merge_job.h"
 #include "pg/injection.h"
 #include "pg/settings.h"
 
@@ -203,6 +204,8 @@ void define_copies()
 					   "Makes new packed copies of compact indexes lean, for tests", nullptr, &debug_lean_copy, false,
 					   PGC_SUSET, GUC_NOT_IN_SAMPLE, nullptr, nullptr, nullptr);
 	change_observer = &kCopyObserver;
+	define_copy_keeper();
+	define_follower();
 	RegisterXactCallback(detach_at_transaction_end, nullptr);
 }
 

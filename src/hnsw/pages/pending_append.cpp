@@ -4,7 +4,7 @@
 #include "hnsw/pages/pending_append.h"
 
 #include "hnsw/pages/value_pages.h"
-#include "pages/merge_worker.h"
+#include "pages/merge_job.h"
 #include "pg/injection.h"
 
 #include "vecext/hnsw/centre_code.h"

@@ -14,15 +14,14 @@ extern "C" {
 #include "pgstat.h"
 #include "storage/dsm.h"
 #include "storage/ipc.h"
-#include "tcop/tcopprot.h"
 #include "utils/snapmgr.h"
 
 PGDLLEXPORT void vecext_merge_helper_main(Datum argument);
 }
 
 #include "hnsw/pages/pending.h"
-#include "pages/merge_worker.h"
-#include "pg/as_owner.h"
+#include "pages/merge_job.h"
+#include "workers/process.h"
 
 namespace vecext::hnsw {
 
@@ -30,9 +29,6 @@ namespace {
 
 /* More than the default pending_limit, so that merges which keep up with inserts start no processes. */
 constexpr uint64 kFewestRowsForHelpers = 5000;
-
-/* Worker slots that stay free for other merges and for parallel queries. */
-constexpr int kSpareWorkerSlots = 2;
 
 /* What the writer and each helper count against maintenance_work_mem. */
 constexpr int kKilobytesPerProcess = 8 * 1024;
@@ -72,8 +68,7 @@ int allowed_helpers()
 {
 	return std::min({max_parallel_maintenance_workers, max_parallel_workers,
 					 static_cast<int>(sysconf(_SC_NPROCESSORS_ONLN)) - 1,
-					 maintenance_work_mem / kKilobytesPerProcess - 1, pages::free_worker_slots() - kSpareWorkerSlots,
-					 static_cast<int>(kMostHelpers)});
+					 maintenance_work_mem / kKilobytesPerProcess - 1, static_cast<int>(kMostHelpers)});
 }
 
 /* Null if there is no room, as in a container whose /dev/shm is full. A merge must not fail for that.
@@ -110,10 +105,7 @@ bool start_helper(uint32 number)
 {
 	const bool nice = getpriority(PRIO_PROCESS, 0) > getpriority(PRIO_PROCESS, static_cast<id_t>(PostmasterPid));
 	const HelperOrder order = {MyDatabaseId, dsm_segment_handle(team_segment), number, nice};
-	BackgroundWorker worker = pages::database_worker("vecext merge helper", "vecext_merge_helper_main", MyDatabaseId);
-	worker.bgw_flags |= BGWORKER_CLASS_PARALLEL; /* counts against max_parallel_workers */
-	memcpy(worker.bgw_extra, &order, sizeof order);
-	return RegisterDynamicBackgroundWorker(&worker, nullptr);
+	return workers::start_helper("vecext_merge_helper_main", std::as_bytes(std::span(&order, 1)));
 }
 
 /* ---- a helper's side ---- */
@@ -183,7 +175,7 @@ void serve_turns(JobBoard &board, const HelperOrder &order)
 {
 	bool has_priority = !order.nice;
 	for (uint64 served = 0;;) {
-		has_priority = has_priority || pages::lower_own_priority();
+		has_priority = has_priority || workers::lower_own_priority();
 		board.wake_me(order.number);
 		const MergeTurn turn = board.turn();
 		if (board.is_closed())
@@ -245,18 +237,18 @@ void do_search_job(JobBoard &board, const SearchJob &job, NeighbourSearch &searc
 
 } /* namespace vecext::hnsw */
 
-void vecext_merge_helper_main(Datum)
+void vecext_merge_helper_main(Datum ticket)
 {
 	using namespace vecext::hnsw;
 	HelperOrder order = {};
 	memcpy(&order, MyBgworkerEntry->bgw_extra, sizeof order);
-	pqsignal(SIGTERM, die);
-	pqsignal(SIGHUP, SIG_IGN);
-	BackgroundWorkerUnblockSignals();
+	vecext::workers::begin_process();
+	if (!vecext::workers::occupy_slot(DatumGetUInt32(ticket)))
+		proc_exit(0);
 	/* The merge may be over by now. */
 	dsm_segment *segment = dsm_attach(order.board);
 	if (segment != nullptr && !board_in(segment)->is_closed()) {
-		vecext::pg::connect_worker(order.database);
+		vecext::workers::connect_to_database(order.database);
 		serve_turns(*board_in(segment), order);
 	}
 	proc_exit(0);

@@ -11,9 +11,9 @@ extern "C" {
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/write/pace.h"
-#include "pages/merge_worker.h"
 #include "pg/core_threads.h"
 #include "vecext/hnsw/select.h"
+#include "workers/process.h"
 
 namespace vecext::hnsw {
 
@@ -35,7 +35,7 @@ bool GivingWay::is_time()
 	constexpr int kMillisecondsPerLook = 200;
 	CHECK_FOR_INTERRUPTS();
 	if (index_ != nullptr && !is_time_ && GetCurrentTimestamp() >= next_look_) {
-		is_time_ = pages::should_give_way() || make_way_if_starved(index_);
+		is_time_ = workers::should_give_way() || make_way_if_starved(index_);
 		next_look_ = TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerLook);
 	}
 	return is_time_;

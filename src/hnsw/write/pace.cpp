@@ -6,8 +6,8 @@
 #include "hnsw/copy/use.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/write/merge.h"
-#include "pages/merge_worker.h"
 #include "pg/injection.h"
+#include "workers/worker.h"
 
 namespace vecext::hnsw {
 
@@ -99,8 +99,11 @@ void keep_pace(Relation index, const MetaPage &meta, uint64 pending)
 
 bool make_way_if_starved(Relation index)
 {
-	return pages::is_worker_starved() && (delay_of_row(index, count_pending(index)) > 0 || is_graph_awaited(index)) &&
-		   pages::ask_for_successor();
+	const bool makes_way =
+		workers::is_worker_starved() && (delay_of_row(index, count_pending(index)) > 0 || is_graph_awaited(index));
+	if (makes_way)
+		workers::ask_for_successor();
+	return makes_way;
 }
 
 } /* namespace vecext::hnsw */

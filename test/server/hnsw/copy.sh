@@ -6,8 +6,8 @@ merge() { sql "SELECT hnsw_merge('items_v')" >/dev/null; }
 prewarm() { sql "SELECT hnsw_prewarm('items_v')" >/dev/null; }
 
 data_directory() { sql "SHOW data_directory"; }
-# A keeper has no database, so pg_stat_activity does not list it.
-find_keepers() { pgrep "$1" -P "$(head -n 1 "$(data_directory)/postmaster.pid")" -f 'vecext copy keeper'; }
+# The launcher keeps the copies. It has no database, so pg_stat_activity need not list it.
+find_keepers() { pgrep "$1" -P "$(head -n 1 "$(data_directory)/postmaster.pid")" -f 'vecext launcher'; }
 # An older one may still be on its way out.
 keeper() { find_keepers --newest; }
 keepers() { find_keepers --count || true; }

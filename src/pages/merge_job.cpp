@@ -1,0 +1,69 @@
+/*
+ * merge_job.cpp: see merge_job.h.
+ */
+#include "pages/merge_job.h"
+
+extern "C" {
+#include "access/relation.h"
+#include "access/xlog.h"
+#include "storage/lmgr.h"
+}
+
+#include "pages/locks.h"
+#include "workers/job.h"
+
+namespace vecext::pages {
+
+namespace {
+
+const IndexMethod *merged_methods[2];
+
+/* Null unless the relation is an index of ours that takes rows. */
+const IndexMethod *method_to_merge(Relation relation)
+{
+	for (const IndexMethod *method : merged_methods)
+		if (relation != nullptr && is_index_of(relation, *method) && relation->rd_index->indisready &&
+			relation->rd_index->indislive)
+			return method;
+	return nullptr;
+}
+
+/* Nothing here looks at rows, so there is no snapshot to hold back VACUUM. A sweep can meet the index's own job. */
+workers::TurnEnd take_turn_of_merge(const workers::Job &job)
+{
+	if (!ConditionalLockRelationOid(job.index, RowExclusiveLock))
+		return workers::TurnEnd::kBusy;
+	workers::TurnEnd end = workers::TurnEnd::kDone;
+	Relation index = try_relation_open(job.index, NoLock);
+	if (const IndexMethod *method = method_to_merge(index)) {
+		if (!ConditionalLockPage(index, kWorkerLock, ExclusiveLock))
+			end = workers::TurnEnd::kBusy;
+		else if (method->merge_in_background(index))
+			end = workers::TurnEnd::kMore;
+	}
+	if (index != nullptr)
+		relation_close(index, NoLock);
+	return end;
+}
+
+} /* namespace */
+
+void define_merge_job(const IndexMethod &first, const IndexMethod &second)
+{
+	merged_methods[0] = &first;
+	merged_methods[1] = &second;
+	workers::define_job(workers::JobKind::kMerge, take_turn_of_merge);
+}
+
+bool is_ours_alone(Relation index)
+{
+	return RelationUsesLocalBuffers(index) || CheckRelationLockedByMe(index, AccessExclusiveLock, false);
+}
+
+void ask_for_merge(Relation index)
+{
+	if (!RecoveryInProgress() && !RelationUsesLocalBuffers(index))
+		workers::request({workers::JobKind::kMerge, MyDatabaseId, RelationGetRelid(index)});
+}
+
+} /* namespace vecext::pages */
