@@ -14,7 +14,8 @@ namespace vecext::inverted {
 
 /* handler.cpp */
 extern const pages::IndexMethod kMethod;
-/* Call it for each new relation. A partitioned index is never built, so nothing else would check its column. */
+/* Call it for each new relation. It expands the option `language`. A partitioned index is never built, so nothing else
+ * would check its column. */
 void check_new_relation(Oid id);
 
 /* build.cpp */

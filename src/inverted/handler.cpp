@@ -3,6 +3,7 @@
  */
 #include "inverted/access_method.h"
 
+#include "inverted/pages/language.h"
 #include "inverted/pages/options.h"
 #include "inverted/search/scan.h"
 #include "pages/opclass_guard.h"
@@ -36,9 +37,14 @@ void check_new_relation(Oid id)
 	Relation relation = RelationIdGetRelation(id);
 	if (relation == nullptr)
 		return;
-	if (relation->rd_rel->relkind == RELKIND_PARTITIONED_INDEX &&
-		GetIndexAmRoutineByAmId(relation->rd_rel->relam, false)->ambuild == inverted_build)
-		check_element_type(relation);
+	const char kind = relation->rd_rel->relkind;
+	const Oid method = relation->rd_rel->relam;
+	if ((kind == RELKIND_INDEX || kind == RELKIND_PARTITIONED_INDEX) && method >= FirstNormalObjectId &&
+		GetIndexAmRoutineByAmId(method, false)->ambuild == inverted_build) {
+		expand_language(relation);
+		if (kind == RELKIND_PARTITIONED_INDEX)
+			check_element_type(relation);
+	}
 	RelationClose(relation);
 }
 

@@ -29,7 +29,7 @@ void notice_unfit_index(const filter::TextOptions &options, const char *index)
 {
 	if (options.needs_version_2)
 		ereport(NOTICE, errmsg("index \"%s\" has tokenizer version 1, which misses words of its language", index),
-				errhint("%s", kVersionHint));
+				errhint(R"(Create it with the option language, or add "tokenizer_version": 3 to its parameters.)"));
 }
 
 void notice_unfit_tokenizer(const filter::TextOptions &options, std::string_view query)

@@ -22,6 +22,7 @@ refused() {
 	like "$(sql -c '\set VERBOSITY verbose' "$2" 2>&1)" 'ERROR:  0A000: the stemmer "english" needs libstemmer' "$1 is refused"
 }
 refused "a new ranked index" "CREATE INDEX ON empty $ranked"
+refused "an index with a language" "CREATE INDEX ON empty USING inverted (body) WITH (language = english)"
 refused "a new index for filters" "CREATE INDEX ON empty $filtered"
 refused "a query with a stemmer" "SELECT plain_textquery('dogs', '{\"language\": \"english\"}')"
 refused "a vector of BM25" "SELECT bm25_query('dogs')"

@@ -37,6 +37,16 @@ template <size_t n> const Language *find_language(const Language (&languages)[n]
 
 } /* namespace */
 
+std::vector<LanguageName> listed_languages()
+{
+	std::vector<LanguageName> names;
+	for (const Language &language : kStopped)
+		names.push_back({language.code, language.name});
+	for (const Language &language : kStemmed)
+		names.push_back({language.code, language.name});
+	return names;
+}
+
 std::string_view stopwords_of(std::string_view language) noexcept
 {
 	const Language *found = find_language(kStopped, language);

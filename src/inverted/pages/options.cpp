@@ -14,6 +14,7 @@ extern "C" {
 #include "utils/varlena.h"
 }
 
+#include "inverted/pages/language.h"
 #include "pages/opclass_guard.h"
 #include "pages/placement.h"
 #include "pg/settings.h"
@@ -35,7 +36,7 @@ struct InvertedOptions {
 	int lists_per_row;
 	double target_recall;
 	bool normalized;
-	int synonyms; /* the offset of a string, or 0 */
+	int synonyms, language; /* the offsets of strings, or 0 */
 };
 static_assert(offsetof(InvertedOptions, placement) == offsetof(pages::PlacedOptions, placement));
 
@@ -93,6 +94,13 @@ void check_synonyms_option(const char *name)
 						errmsg("option synonyms must be the name of a table, not \"%.200s\"", name)));
 }
 
+const char *string_option(Relation index, int InvertedOptions::*field)
+{
+	const auto *options = reinterpret_cast<const InvertedOptions *>(index->rd_options);
+	const int offset = options != nullptr ? options->*field : 0;
+	return offset != 0 ? pstrdup(reinterpret_cast<const char *>(options) + offset) : nullptr;
+}
+
 bool options_fit(const bytea *options, const bm25::TextQuery &query)
 {
 	const std::string_view parameters = parameters_in(options);
@@ -140,12 +148,14 @@ void define_inverted_options()
 					   ShareUpdateExclusiveLock);
 	add_string_reloption(inverted_kind, "synonyms", "Table with the synonyms of typed words", nullptr,
 						 check_synonyms_option, ShareUpdateExclusiveLock);
+	add_string_reloption(inverted_kind, kLanguageOption, "Language of the texts of a new index", nullptr,
+						 check_language, ShareUpdateExclusiveLock);
 	pages::add_placement_option(inverted_kind);
 }
 
 bytea *inverted_parse_options(Datum reloptions, bool validate)
 {
-	relopt_parse_elt fields[7] = {};
+	relopt_parse_elt fields[8] = {};
 	fields[0].optname = "pending_limit";
 	fields[0].opttype = RELOPT_TYPE_INT;
 	fields[0].offset = offsetof(InvertedOptions, pending_limit);
@@ -167,6 +177,9 @@ bytea *inverted_parse_options(Datum reloptions, bool validate)
 	fields[6].optname = "synonyms";
 	fields[6].opttype = RELOPT_TYPE_STRING;
 	fields[6].offset = offsetof(InvertedOptions, synonyms);
+	fields[7].optname = kLanguageOption;
+	fields[7].opttype = RELOPT_TYPE_STRING;
+	fields[7].offset = offsetof(InvertedOptions, language);
 	auto *options = static_cast<InvertedOptions *>(
 		build_reloptions(reloptions, validate, inverted_kind, sizeof(InvertedOptions), fields, lengthof(fields)));
 	if (validate && options != nullptr)
@@ -215,9 +228,12 @@ Sharing option_sharing(Relation index)
 
 const char *option_synonyms(Relation index)
 {
-	const auto *options = reinterpret_cast<const InvertedOptions *>(index->rd_options);
-	const int offset = options != nullptr ? options->synonyms : 0;
-	return offset != 0 ? pstrdup(reinterpret_cast<const char *>(options) + offset) : nullptr;
+	return string_option(index, &InvertedOptions::synonyms);
+}
+
+const char *option_language(Relation index)
+{
+	return string_option(index, &InvertedOptions::language);
 }
 
 OpclassTraits opclass_traits(Relation index)
@@ -285,7 +301,7 @@ VECEXT_FUNCTION(inverted_text_options)
 {
 	auto *options = reinterpret_cast<local_relopts *>(PG_GETARG_POINTER(0));
 	init_local_reloptions(options, sizeof(TextClassOptions));
-	add_local_string_reloption(options, "parameters", "How texts are cut into tokens, as a JSON object", nullptr,
+	add_local_string_reloption(options, kParametersOption, "How texts are cut into tokens, as a JSON object", nullptr,
 							   check_text_parameters, nullptr, offsetof(TextClassOptions, parameters));
 	add_local_string_reloption(options, "weights", "How much each element of an array counts, as a JSON array", nullptr,
 							   check_weights_option, nullptr, offsetof(TextClassOptions, weights));

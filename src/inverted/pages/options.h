@@ -18,6 +18,7 @@ constexpr int kExamplesStrategy = 2; /* dense column <op> vecquery, as in hnsw *
 constexpr int kTraitsProc = 1;
 /* This one declares the options of a class, if it has any. */
 constexpr int kOptionsProc = 2;
+constexpr char kParametersOption[] = "parameters";
 
 struct OpclassTraits {
 	ValueKind kind;
@@ -49,6 +50,8 @@ Sharing option_sharing(Relation index);
 
 /* The name of a table, in the current memory context. Null if it is not set. */
 const char *option_synonyms(Relation index);
+/* The same for the option that only a new index has, until expand_language() of language.h. */
+const char *option_language(Relation index);
 
 /* None reads a page. */
 OpclassTraits opclass_traits(Relation index);
