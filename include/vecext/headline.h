@@ -60,7 +60,8 @@ private:
 	const filter::TextOptions *options_;
 	std::string_view text_, source_;
 	Arena arena_;
-	ArenaVector<std::string_view> prefixes_, substrings_;
+	ArenaVector<std::string_view> prefixes_;
+	ArenaVector<Condition> substrings_; /* and signs */
 	ArenaVector<Mark> marks_;
 	PhraseFinder phrases_;
 	ArenaVector<Sought> sought_; /* for each of phrases_ */

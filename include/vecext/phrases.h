@@ -10,7 +10,8 @@
  *   - The words of a name that has an underscore or an @ are compared whole, not by their stems.
  *   - If the text ends with a star, its last word is a prefix.
  *
- * One of the kind kUnstemmed is a kText that compares all its words whole.
+ * One of the kind kUnstemmed is a kText that compares all its words whole. In a kAbbreviation, a stopword in
+ * capitals fits only one in capitals, so that WHO does not find "who".
  *
  * A condition of the kind kStopPrefix asks for a stopword that begins so. Words below the least length count as
  * stopwords.
@@ -38,8 +39,9 @@ struct WrittenWord {
 	std::string_view signs;  /* behind it */
 	std::string_view joint;  /* between the word before and this one; empty if that is unknown */
 	bool has_minus = false;
-	bool is_in_name = false; /* of a kText: other forms of the word do not fit */
-	bool is_dropped = false; /* it is no token */
+	bool is_in_name = false;     /* of a kText: other forms of the word do not fit */
+	bool is_dropped = false;     /* it is no token */
+	bool needs_capitals = false; /* of a kAbbreviation */
 };
 
 class PhraseFinder {
@@ -50,8 +52,9 @@ public:
 	/* May throw std::bad_alloc. */
 	void add(const postings::Condition &phrase, uint32_t name);
 
-	/* Whether any text that has this kText also has the others: one kPhrase, or tokens. May throw std::bad_alloc. */
-	bool implies(const postings::Condition &text, std::span<const postings::Condition> others) const;
+	/* Whether it is a kAll that ends with a kText, and any text with that also has the other parts: one kPhrase, or
+	 * tokens. May throw std::bad_alloc. */
+	bool needs_only_last(const postings::Condition &condition) const;
 
 	uint32_t size() const { return phrases_.size() + texts_.size(); }
 	uint32_t most_words() const { return most_words_; }

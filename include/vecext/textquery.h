@@ -11,6 +11,7 @@
  * `length` (Robertson, Zaragoza and Taylor, 2004).
  *
  * A term may have variants, such as corrections or synonyms. Only the best of a term and its variants adds to a score.
+ * A synonym that is no single token, or stands for none, counts where the text has all of it. See SynonymGroup.
  *
  * Texts are UTF-8. Nothing here has a destructor. Functions may throw std::bad_alloc.
  */
@@ -19,6 +20,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <vector>
 
 #include "vecext/bm25.h"
 #include "vecext/phrases.h"
@@ -34,6 +36,8 @@ inline constexpr uint32_t kMaxQueryTerms = 16'000;
 inline constexpr uint32_t kMaxQueryPatterns = 256;
 /* Conditions on words as they are written, which take several such steps. */
 inline constexpr uint32_t kMaxQueryTexts = 64;
+/* The entries of all SynonymGroups, which take as many steps; and the words of one group. */
+inline constexpr uint32_t kMaxQuerySynonyms = 64, kMostSynonymWords = 256;
 inline constexpr uint32_t kMaxFields = 32, kMaxFieldWeight = 100;
 
 using postings::Condition;
@@ -56,6 +60,21 @@ struct WeightedToken {
 	std::string_view variant_of = {}; /* empty, or a term that is no variant itself */
 };
 
+struct SynonymEntry {
+	std::string_view text;   /* a phrase, stopwords or a sign; not empty */
+	std::string_view rarest; /* the token by which an index looks for it; any other value only costs time */
+};
+
+/* Entries that stand for some typed words together. Each is a variant of all these words, and has their idf. For the most
+ * frequent word it has only half of that, or of the group's idf if that is less. Without words, the group adds to a
+ * score like a term of its own, with the entries as its variants. */
+struct SynonymGroup {
+	std::span<const std::string_view> words; /* terms that are no variants */
+	std::string_view typed;                  /* only without words: the stopwords or the sign, if they count */
+	double idf = 1;
+	std::span<SynonymEntry> entries; /* not empty */
+};
+
 /* All that a score and a match depend on, except the text. */
 struct TextQuery {
 	std::span<WeightedToken> terms; /* distinct; by length, then by bytes */
@@ -65,6 +84,7 @@ struct TextQuery {
 	FieldWeights weights = {};
 	const Condition *match = nullptr; /* null: any of the terms. It has no effect on scores. */
 	bool has_scores = true;           /* false: it only matches, because its index could not count the rows */
+	std::span<SynonymGroup> synonyms = {};
 };
 
 /* What a document must meet to match. It points into the query. */
@@ -85,12 +105,12 @@ void apply_statistics(postings::TextTotals totals, const uint64_t *frequencies, 
 
 /* The form is {"terms": {"fox": 0.69}, "k": 1.2, "b": 0.75, "avg_len": 3.25, "parameters": {}}, and only
  * "terms" is required. The result points into `json` and the arena. Its parameters are not checked.
- * It may also have "weights", "scores": false, "variants": {"fox": ["fix"]} and "match"
- * (src/core/bm25/condition_json.h). Errors are 22023 and 54000. */
+ * It may also have "weights", "scores": false, "variants": {"fox": ["fix"]}, "synonyms" and "match"
+ * (synonym_entries.h and condition_json.h in src/core/bm25). Errors are 22023 and 54000. */
 Result<TextQuery> parse_query(std::string_view json, Arena arena);
 std::string_view print_query(const TextQuery &query, Arena arena);
 
-/* Scores one text after another. It allocates only when it is made. Both arguments must outlive it. */
+/* Scores one text after another. It uses the arena only when it is made. Both arguments must outlive it. */
 class TextScorer {
 public:
 	TextScorer(const TextQuery &query, const filter::TextOptions &options, Arena arena);
@@ -100,7 +120,9 @@ public:
 	postings::VectorView keys() const { return keys_; }
 
 	void begin_text() noexcept;
-	/* Takes the text in the parts that take_step() gives. */
+	/* No synonym reaches from one field into the next. */
+	void begin_field() noexcept { phrases_.restart(); }
+	/* Takes a field in the parts that take_step() gives. */
 	void add(std::string_view step, uint32_t weight = 1);
 
 	/* These describe the text so far. The terms that it has are positions in the query. */
@@ -109,15 +131,29 @@ public:
 	float score() noexcept;
 
 private:
+	struct Share;
+	/* Of a term of scoring_. */
+	struct Place {
+		uint32_t group, counter;
+	};
+
+	void add_synonyms(const TextQuery &query, const SynonymGroup &group, Arena arena, std::vector<Share> &shares);
+	Share add_entry(const SynonymEntry &entry, Arena arena, Share share);
+	void rank_shares(const TextQuery &query, std::span<const Share> shares, Arena arena);
 	void add_token(std::string_view token, uint32_t weight) noexcept;
+	void count_entries(std::string_view step, uint32_t weight);
 
 	std::span<const WeightedToken> terms_;
 	const filter::TextOptions *options_;
 	postings::TextScoring scoring_{};
 	postings::VectorView keys_{};
-	uint32_t *ranks_;  /* of each term in scoring_ */
-	uint32_t *counts_; /* of each term in the text */
-	uint32_t *common_;
+	ArenaVector<Condition> entries_; /* of the synonyms */
+	PhraseFinder phrases_;           /* it names each entry by its counter */
+	Place *places_ = nullptr;
+	uint32_t *ranks_ = nullptr;         /* of each term in scoring_ */
+	ArenaVector<uint32_t> entry_ranks_; /* the other positions there */
+	uint32_t *counts_ = nullptr;        /* the counters: of each term in the text, and then of each entry */
+	uint32_t *common_ = nullptr, *found_ranks_ = nullptr;
 	uint32_t common_count_ = 0, length_ = 0;
 };
 

@@ -3,7 +3,7 @@
  *
  * The caller reads tables and an index between the steps:
  *   1. parse() the text.
- *   2. If there are synonyms, add_synonyms() for each row that has one of synonym_keys().
+ *   2. If there are synonyms, add_synonyms() for each row that fits synonym_keys().
  *   3. For each of open_words(), find the tokens that pass its filter(). Repeat that until choose() is content.
  *   4. finish() the query, and count the documents of its terms.
  *   5. apply_statistics() and then weigh().
@@ -43,6 +43,12 @@ struct SynonymRow {
 	std::span<const std::string_view> words, also_finds;
 };
 
+/* A row can matter only if one of its words meets the condition, or equals one of the signs. */
+struct SynonymKeys {
+	const Condition *condition; /* null if none can */
+	std::span<const std::string_view> signs;
+};
+
 class WebQuery {
 public:
 	WebQuery(const filter::TextOptions &tokens, WebOptions options, Arena arena) noexcept;
@@ -50,8 +56,8 @@ public:
 	/* Takes any text, which must outlive the query. The only error is 54000, beyond the limits of textquery.h. */
 	Status parse(std::string_view text);
 
-	/* Tokens for the terms of a query. They come from the first 64 words. */
-	std::span<WeightedToken> synonym_keys();
+	/* They come from the first 64 words and signs. */
+	SynonymKeys synonym_keys();
 	/* It copies what it needs. The order of the rows has no effect. */
 	void add_synonyms(const SynonymRow &row, Arena scratch);
 
@@ -80,14 +86,19 @@ private:
 	struct Synonym {
 		uint32_t first_item, items;
 		std::string_view text;
+		std::string_view tokenless; /* the entry that was typed, if it has no token */
 	};
-	/* Each side may have several tokens. The rarest one stands for them. */
 	struct Variant {
-		std::span<const Condition> typed, found;
+		std::string_view typed, found; /* tokens */
 	};
 
 	void read_items(std::string_view text);
-	void add_synonyms_of(uint32_t first_word, uint32_t words, const SynonymRow &row, size_t entry);
+	bool add_key_words(uint32_t item);
+	std::span<const Condition> key_conditions();
+	bool means_stopwords(std::span<const KeyWord> words) const;
+	template <class Found> void find_entry(std::string_view entry, Arena scratch, Found found) const;
+	void add_synonyms_of(Synonym typed, const SynonymRow &row, size_t entry);
+	void weigh_synonyms(std::span<WeightedToken> terms);
 	void sort_synonyms();
 	Status build();
 
@@ -96,6 +107,7 @@ private:
 	Arena arena_;
 	ArenaVector<Item> items_;
 	ArenaVector<KeyWord> key_words_;
+	ArenaVector<uint32_t> sign_items_;
 	ArenaVector<Synonym> synonyms_;
 	ArenaVector<OpenWord> open_;
 	bool has_only_stopwords_ = false;
@@ -103,6 +115,7 @@ private:
 	/* build() sets these. */
 	ArenaVector<WeightedToken> typed_;
 	ArenaVector<Variant> variants_;
+	ArenaVector<SynonymGroup> groups_;
 	const Condition *match_ = nullptr;
 };
 

@@ -108,16 +108,19 @@ bm25::TextQuery cut_textquery(const text *words, std::string_view parameters, do
 TextRanker *TextRanker::create(Datum query)
 {
 	const bm25::TextQuery parsed = textquery_from(query);
-	return new (palloc(sizeof(TextRanker))) TextRanker(parsed, token_options(parsed.parameters));
+	const filter::TextOptions &options = token_options(parsed.parameters);
+	void *memory = palloc(sizeof(TextRanker));
+	return made_by_core<TextRanker *>([&](Arena arena) { return new (memory) TextRanker(parsed, options, arena); });
 }
 
-TextRanker::TextRanker(const bm25::TextQuery &query, const filter::TextOptions &options)
-	: query_(query), options_(options), scorer_(query_, options, pg::context_arena(CurrentMemoryContext))
+TextRanker::TextRanker(const bm25::TextQuery &query, const filter::TextOptions &options, Arena arena)
+	: query_(query), options_(options), scorer_(query_, options, arena)
 {
 }
 
 void TextRanker::add_field(std::string_view text, uint32 weight)
 {
+	scorer_.begin_field();
 	in_steps(text, options_, [&](std::string_view step) {
 		scorer_.add(step, weight);
 		return Status::ok();
@@ -136,7 +139,7 @@ TextMatch TextRanker::compare(Datum datum, TextForm form)
 {
 	require_scores();
 	TextMatch best = {0, false};
-	if (query_.terms.empty())
+	if (scorer_.scoring().terms.empty())
 		return best;
 	read(datum, form, [&] {
 		best = {std::max(best.score, scorer_.score()), best.overlaps || !scorer_.common_terms().empty()};

@@ -125,7 +125,7 @@ public:
 	}
 
 private:
-	TextRanker(const bm25::TextQuery &query, const filter::TextOptions &options);
+	TextRanker(const bm25::TextQuery &query, const filter::TextOptions &options, Arena arena);
 	void add_field(std::string_view text, uint32 weight);
 
 	bm25::TextQuery query_;

@@ -46,7 +46,9 @@ void score(std::string_view json, std::string_view text, Arena arena)
 	bm25::TextScorer scorer(query.value(), tokens, arena);
 	scorer.add(text);
 	require(std::isfinite(scorer.score()), "a score is finite");
-	require((scorer.score() > 0) == !scorer.common_terms().empty(), "only a text without a common term scores 0");
+	require(scorer.score() > 0 ? !scorer.common_terms().empty() || !query.value().synonyms.empty()
+							   : scorer.common_terms().empty(),
+			"only a term or a synonym gives a score, and each term does");
 	bm25::TextVector counts(tokens, arena);
 	postings::VectorView vector{};
 	if (counts.add(text).is_ok() && counts.finish(&vector).is_ok())

@@ -61,7 +61,8 @@ bm25::TextQuery read_typed(bm25::WebQuery web, std::string_view typed, std::stri
 	/* The synonyms come from the input too: the typed line's halves and the start of the text. */
 	const size_t blank = std::min(typed.find(' '), typed.size());
 	const std::string_view entries[] = {typed.substr(0, blank), typed.substr(blank), text.substr(0, text.find(','))};
-	if (!web.synonym_keys().empty() && text.find(',') != std::string_view::npos)
+	const bm25::SynonymKeys keys = web.synonym_keys();
+	if ((keys.condition != nullptr || !keys.signs.empty()) && text.find(',') != std::string_view::npos)
 		web.add_synonyms({entries, {}}, arena);
 	for (bm25::OpenWord &word : web.open_words())
 		for (bool is_closed = false; !is_closed;) {

@@ -47,6 +47,32 @@ SELECT is(hits(ask('nyc')), '{NYC flat,New York flat}', 'the table may have an i
 SELECT cmp_ok(pg_stat_get_xact_numscans('same_words'::regclass) + pg_stat_get_numscans('same_words'::regclass), '>', 0::bigint, 'which serves')
 WHERE ask('nyc') IS NOT NULL;
 
+CREATE TABLE course AS SELECT unnest(ARRAY['ML course', 'machine learning course', 'sewing machine course', 'cooking course',
+	'learning Greek', 'learning chess', 'World Health Organization guidance', 'WHO guidance', 'guidance for those who travel',
+	'Disney+ plan', 'Disney C++ plan']) AS body;
+CREATE TABLE short (words text[]);
+INSERT INTO short VALUES ('{ML, machine learning}'), ('{WHO, World Health Organization}'), ('{+, plus}');
+CREATE INDEX course_words ON course USING inverted (body) WITH (language = 'english', synonyms = short);
+CREATE FUNCTION courses(typed text, all_words boolean) RETURNS text[] RETURN ARRAY(
+	SELECT textquery_headline(body, query, 99, '[', ']') FROM course, websearch_to_textquery(typed, 'course_words', all_words) query
+	WHERE body @@ query ORDER BY body <#> query, body LIMIT 4);
+SELECT is(array_to_string(courses(typed, all_words), ', '), found, typed) FROM (VALUES
+	('ML course', false, '[ML] [course], [machine] [learning] [course], cooking [course], sewing machine [course]'),
+	('machine learning', false, '[machine] [learning] course, [ML] course, sewing [machine] course, [learning] Greek'),
+	('the WHO', true, '[WHO] guidance, [World] [Health] [Organization] guidance'),
+	('WHO guidance', true, '[WHO] [guidance], [World] [Health] [Organization] [guidance]'),
+	('world health organization', true, '[WHO] guidance, [World] [Health] [Organization] guidance'),
+	('who travels', true, 'guidance for those who [travel]'),
+	('disney plus', true, '[Disney+] plan')) cases (typed, all_words, found);
+SELECT is('sewing machine' <#> stored, -1::float8, 'a stored query of version 0.4.0 keeps its score')
+FROM CAST('{"terms": {"ml": 2, "machine": 1}, "variants": {"ml": ["machine"]}}' AS textquery) stored;
+SELECT throws_ok(format($$SELECT '{"terms": {"a": 1, "b": 1}, "variants": {"a": ["b"]}, "synonyms": %s}'::textquery$$, synonyms),
+	'22023', NULL, 'a query cannot have the synonyms ' || synonyms)
+FROM unnest(ARRAY['{}', '[1]', '[{}]', '[{"entries": {"": ""}}]', '[{"entries": {"x": 1}}]', '[{"entries": {"x": ""}, "weight": 0}]',
+	'[{"entries": {"x": ""}, "of": ["b"]}]', '[{"entries": {"x": ""}, "of": ["c"]}]', '[{"entries": {"x": ""}, "of": ["a"], "typed": "y"}]']) synonyms;
+SELECT throws_ok(format($$SELECT '{"terms": {}, "synonyms": [{"entries": %s}]}'::textquery$$, json_object_agg(i, '')), '54000', NULL,
+	'nor more than 64') FROM generate_series(1, 65) i;
+
 CREATE TABLE parted (body text) PARTITION BY HASH (body);
 CREATE TABLE part PARTITION OF parted FOR VALUES WITH (MODULUS 1, REMAINDER 0);
 CREATE INDEX parted_words ON parted USING inverted (body);

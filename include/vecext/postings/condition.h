@@ -11,7 +11,7 @@ namespace vecext::postings {
 
 struct Condition {
 	/* kKey is for vectors and pairs. A phrase has its tokens as parts, and for an index also their pairs. kNot has one.
-	 * kText, kUnstemmed and kStopPrefix ask for words as they are written (vecext/phrases.h), and kSubstring for bytes.
+	 * kText to kStopPrefix ask for words as they are written (vecext/phrases.h), and kSign and kSubstring for bytes.
 	 * Here they leave all documents in doubt. */
 	enum Kind : uint8_t {
 		kKey,
@@ -20,7 +20,9 @@ struct Condition {
 		kPhrase,
 		kText,
 		kUnstemmed,
+		kAbbreviation,
 		kStopPrefix,
+		kSign,
 		kSubstring,
 		kAll,
 		kAny,
@@ -35,6 +37,7 @@ struct Condition {
 
 	std::span<const Condition> parts() const { return {first, count}; }
 	bool is_as_written() const { return kind >= kText && kind <= kSubstring; }
+	bool is_of_bytes() const { return kind == kSign || kind == kSubstring; }
 };
 
 /* With kMaybe only the text can tell, because the index has no positions, or tokens may share a key. */

@@ -6,7 +6,8 @@
  * Nothing stored depends on k, b or the corpus, so a query may choose them.
  *
  * A search gives each document the score that the SQL operator computes, to the last bit. The score
- * is higher only if a count was cut at 255, or if another term has the key of a query's term.
+ * is higher only if a count was cut at 255, if another term has the key of a query's term, or if a
+ * term's count is not exact.
  */
 #pragma once
 
@@ -20,6 +21,8 @@ namespace vecext::postings {
 
 /* Digit i of the length has the key i and stands for 255^i tokens. Digit 0 is never zero. */
 inline constexpr uint32_t kLengthKeys = 4;
+/* So each text that has a token has this key. */
+inline constexpr uint32_t kAnyTextKey = 0;
 inline constexpr uint32_t kGreatestCount = 255;
 inline constexpr uint32_t kGreatestLength = 4'000'000'000;
 inline constexpr uint32_t kMaxTextTerms = 65'000;
@@ -50,10 +53,14 @@ uint32_t write_length(uint32_t length, uint32_t *keys, float *values) noexcept;
 uint32_t length_of(VectorView text) noexcept;
 
 struct TextTerm {
+	/* How often a text has the term: as often as the key, at most so often, or at most once if it has the key. */
+	enum Count : uint8_t { kExact, kAtMost, kOnce };
+
 	uint32_t key;
 	float weight; /* idf (k + 1); positive */
 	std::string_view token = {};
 	bool is_variant = false; /* it belongs to the group of the term before it */
+	Count count = kExact;
 };
 
 /* Each group of terms gives the greatest term_score() among those that a text has. A score is the sum of these, added
@@ -67,7 +74,12 @@ struct TextScoring {
 	static float term_score(float weight, float count, float norm) { return weight * (count / (count + norm)); }
 
 	/* No text has more of a term than this, given its stored count. */
-	static float greatest_count(float stored) { return stored < kGreatestCount ? stored : 0x1p32f; }
+	static float greatest_count(TextTerm::Count count, float stored)
+	{
+		if (count == TextTerm::kOnce)
+			return 1;
+		return stored < kGreatestCount ? stored : 0x1p32f;
+	}
 
 	/* The score that a search gives to this vector. It is 0 without a common key. */
 	float bound(VectorView text) const noexcept;

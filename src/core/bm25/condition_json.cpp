@@ -4,6 +4,7 @@
 #include "core/bm25/condition_json.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "core/bm25/tokens.h"
 
@@ -13,7 +14,8 @@ namespace {
 
 /* By Condition::Kind. */
 constexpr std::string_view kMatchNames[] = {
-	"", "", "prefix", "phrase", "text", "unstemmed", "stopword_prefix", "substring", "all", "any", "not"};
+	"",     "",          "prefix", "phrase", "text", "unstemmed", "abbreviation", "stopword_prefix",
+	"sign", "substring", "all",    "any",    "not"};
 
 bool has_word(Condition::Kind kind)
 {
@@ -117,6 +119,12 @@ void append_match(std::string &json, const Condition &condition)
 	for (const Condition &part : condition.parts())
 		append_match(json += &part == condition.first ? "" : ", ", part);
 	json += is_list ? "]}" : "}";
+}
+
+void append_number(std::string &json, double number)
+{
+	char digits[32];
+	json.append(digits, std::to_chars(std::begin(digits), std::end(digits), number).ptr);
 }
 
 void append_string(std::string &json, std::string_view text)

@@ -17,6 +17,7 @@ namespace vecext::bm25 {
 Status read_match(const filter::JsonValue &value, Arena arena, const Condition **match);
 
 void append_match(std::string &json, const Condition &condition);
+void append_number(std::string &json, double number);
 void append_string(std::string &json, std::string_view text);
 
 } /* namespace vecext::bm25 */

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/bm25/synonym_entries.h"
 #include "core/bm25/tokens.h"
 #include "core/bm25/written_words.h"
 
@@ -64,6 +65,12 @@ Headline::Headline(const TextQuery &query, const filter::TextOptions &options, s
 	sought_.init(arena, 0);
 	if (query.match != nullptr)
 		list_patterns(*query.match);
+	for (const SynonymGroup &group : query.synonyms) {
+		if (!group.typed.empty())
+			list_patterns(entry_condition(options, group.typed));
+		for (const SynonymEntry &entry : group.entries)
+			list_patterns(entry_condition(options, entry.text));
+	}
 	for (RecentWords *recent : {&words_, &tokens_}) {
 		recent->ring.init(arena, 0);
 		recent->ring.resize(std::max(phrases_.most_words(), 1U));
@@ -74,8 +81,10 @@ void Headline::list_patterns(const Condition &condition)
 {
 	if (condition.kind == Condition::kPrefix)
 		prefixes_.push_back(condition.word);
-	if (condition.kind == Condition::kSubstring) {
-		substrings_.push_back(condition.word);
+	if (condition.is_of_bytes()) {
+		substrings_.push_back(condition);
+	} else if (phrases_.needs_only_last(condition)) {
+		list_patterns(condition.parts().back());
 	} else if (condition.kind == Condition::kPhrase || condition.is_as_written()) {
 		phrases_.add(condition, sought_.size());
 		sought_.push_back({condition.is_as_written(), 0});
@@ -95,10 +104,11 @@ void Headline::add(std::string_view step)
 	if (marks_.size() < kMostMarks)
 		filter::visit_tokens(*options_, step, filter::TextSide::kDocument, {visit, this, &source_});
 	const size_t start = step.data() - text_.data();
-	for (const std::string_view sought : substrings_)
-		for (size_t at = step.find(sought); at != step.npos && marks_.size() < kMostMarks;
-			 at = step.find(sought, at + sought.size()))
-			marks_.push_back({start + at, start + at + sought.size(), static_cast<uint32_t>(query_->terms.size())});
+	for (const Condition &sought : substrings_)
+		for (size_t at = find_bytes(sought, step); at != step.npos && marks_.size() < kMostMarks;
+			 at = find_bytes(sought, step, at + sought.word.size()))
+			marks_.push_back(
+				{start + at, start + at + sought.word.size(), static_cast<uint32_t>(query_->terms.size())});
 	if (!sought_.empty())
 		add_to_phrases(step);
 }
@@ -115,7 +125,7 @@ void Headline::add_to_phrases(std::string_view step)
 	});
 }
 
-/* Its words get marks too, because stopwords and most words of a synonym are no terms. */
+/* Its words get marks too, because stopwords and the words of a synonym are no terms. */
 void Headline::mark_phrase(uint32_t phrase, uint32_t words)
 {
 	constexpr uint32_t kMostOccurrences = 16;

@@ -66,7 +66,8 @@ PhraseFinder::PhraseFinder(const filter::TextOptions &options, Arena arena) noex
 
 void PhraseFinder::add(const Condition &phrase, uint32_t name)
 {
-	if (phrase.kind == Condition::kText || phrase.kind == Condition::kUnstemmed)
+	if (phrase.kind == Condition::kText || phrase.kind == Condition::kUnstemmed ||
+		phrase.kind == Condition::kAbbreviation)
 		return add_text(phrase, name);
 	if (phrase.kind == Condition::kStopPrefix) {
 		const auto *word = new (arena_.allocate<WrittenWord>(1)) WrittenWord{
@@ -92,12 +93,17 @@ void PhraseFinder::add_text(const Condition &text, uint32_t name)
 	mark_names(words, text.word);
 	for (WrittenWord &word : words) {
 		word.is_in_name = word.is_in_name || text.kind == Condition::kUnstemmed;
+		word.needs_capitals = text.kind == Condition::kAbbreviation && word.is_dropped && is_in_capitals(word.source);
 		needs_whole_words_ = needs_whole_words_ || ends_with_prefix || (word.is_in_name && !word.is_dropped);
 	}
 }
 
-bool PhraseFinder::implies(const Condition &text, std::span<const Condition> others) const
+bool PhraseFinder::needs_only_last(const Condition &condition) const
 {
+	if (condition.kind != Condition::kAll || condition.count < 2)
+		return false;
+	const Condition &text = condition.parts().back();
+	const std::span<const Condition> others = condition.parts().first(condition.count - 1);
 	const bool is_phrase = others.size() == 1 && others[0].kind == Condition::kPhrase,
 			   has_twins = has_accented_twins(*options_);
 	const bool are_tokens = std::ranges::count(others, Condition::kToken, &Condition::kind) == std::ssize(others);
@@ -170,6 +176,8 @@ bool PhraseFinder::Words::fits(size_t place, const WrittenWord &word) const noex
 	if ((!wanted.signs.empty() && word.signs != wanted.signs) ||
 		(wanted.is_in_name && !wanted.is_dropped && word.whole != wanted.whole))
 		return false;
+	if (wanted.needs_capitals)
+		return word.is_dropped && word.token == wanted.token && is_in_capitals(word.source);
 	if (takes_twins && wanted.is_dropped && !word.is_dropped)
 		return word.whole == wanted.token && !is_plain_ascii(word.source);
 	return word.is_dropped == wanted.is_dropped &&

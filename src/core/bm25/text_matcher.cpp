@@ -74,14 +74,13 @@ void TextMatcher::compile(const Condition &condition, bool is_enough)
 {
 	const uint32_t node = nodes_.size();
 	nodes_.push_back({condition.kind, is_enough, 0, 0});
-	if (condition.kind == Condition::kSubstring)
+	if (condition.is_of_bytes())
 		substrings_.push_back({&condition, node});
 	else if (is_phrase(condition))
 		phrases_.add(condition, node);
 	else if (condition.kind == Condition::kToken || condition.kind == Condition::kPrefix)
 		(condition.kind == Condition::kToken ? tokens_ : prefixes_).push_back({&condition, node});
-	else if (condition.kind == Condition::kAll && condition.count > 1 &&
-			 phrases_.implies(condition.parts().back(), condition.parts().first(condition.count - 1)))
+	else if (phrases_.needs_only_last(condition))
 		compile(condition.parts().back(), is_enough);
 	else
 		for (const Condition &part : condition.parts())
@@ -108,7 +107,7 @@ void TextMatcher::add(std::string_view step)
 		return !is_indexed_ || (!is_found_ && found_words_ < tokens_.size() + prefixes_.size());
 	};
 	for (const Leaf &substring : substrings_)
-		if (step.find(substring.condition->word) != step.npos)
+		if (find_bytes(*substring.condition, step) != step.npos)
 			note(substring.node);
 	if (!is_found_ && found_phrases_ < phrases_.size() && phrases_.may_find_in(step))
 		add_to_phrases(step);
@@ -155,7 +154,7 @@ void TextMatcher::add_word(std::string_view token) noexcept
 
 void TextMatcher::note(uint32_t node) noexcept
 {
-	if (nodes_[node].text != text_ && nodes_[node].kind != Condition::kSubstring)
+	if (nodes_[node].text != text_ && !Condition{nodes_[node].kind}.is_of_bytes())
 		(nodes_[node].kind >= Condition::kPhrase ? found_phrases_ : found_words_)++;
 	nodes_[node].text = text_;
 	is_found_ = is_found_ || nodes_[node].is_enough;

@@ -3,7 +3,6 @@
  */
 #include <algorithm>
 #include <cfloat>
-#include <charconv>
 #include <cmath>
 #include <cstring>
 #include <map>
@@ -12,6 +11,7 @@
 #include <vector>
 
 #include "core/bm25/condition_json.h"
+#include "core/bm25/synonym_entries.h"
 #include "core/bm25/tokens.h"
 #include "vecext/textquery.h"
 
@@ -21,9 +21,6 @@ namespace {
 
 using filter::JsonKind;
 using filter::JsonMember;
-
-/* Between these, no score overflows or vanishes in a float. */
-constexpr double kLeastIdf = 1e-15, kGreatestIdf = 1e15;
 
 void sort_tokens(ArenaVector<WeightedToken> &terms)
 {
@@ -53,7 +50,7 @@ Status read_terms(const JsonMember &member, Arena arena, TextQuery *query)
 	terms.init(arena, member.value.size());
 	for (const JsonMember *term = member.value.begin_members(); term < member.value.end_members(); term++) {
 		terms.push_back({term->key, finite_number(*term)});
-		if (!(terms.back().idf >= kLeastIdf && terms.back().idf <= kGreatestIdf))
+		if (!is_valid_idf(terms.back().idf))
 			return refuse_member(*term, "a weight must be a number from 1e-15 to 1e15");
 	}
 	sort_tokens(terms);
@@ -87,7 +84,7 @@ Status read_variants(const JsonMember &member, std::span<WeightedToken> terms)
 
 Status read_query_member(const JsonMember &member, Arena arena, TextQuery *query)
 {
-	if (member.key == "variants") /* it needs the terms */
+	if (member.key == "variants" || member.key == "synonyms") /* they need the terms */
 		return Status::ok();
 	if (member.key == "terms")
 		return read_terms(member, arena, query);
@@ -115,15 +112,9 @@ Status read_query_member(const JsonMember &member, Arena arena, TextQuery *query
 	if (member.key != "k" && member.key != "b")
 		return Status::error(ErrorKind::kInvalidParameter, "a text query has no member \"%s\"",
 							 excerpt_of(member.key).c_str())
-			.hint("The members are terms, variants, match, k, b, avg_len, weights, scores and parameters.");
+			.hint("The members are terms, variants, synonyms, match, k, b, avg_len, weights, scores and parameters.");
 	(member.key == "k" ? query->k : query->b) = finite_number(member);
 	return std::isnan(finite_number(member)) ? refuse_member(member, "it must be a finite number") : Status::ok();
-}
-
-void append_number(std::string &json, double number)
-{
-	char digits[32];
-	json.append(digits, std::to_chars(std::begin(digits), std::end(digits), number).ptr);
 }
 
 void append_variants(std::string &json, std::span<const WeightedToken> terms)
@@ -203,7 +194,6 @@ void apply_statistics(postings::TextTotals totals, const uint64_t *frequencies, 
 
 void discount_variants(std::span<WeightedToken> terms)
 {
-	constexpr double kVariantWeight = 0.5;
 	const auto is_variant = [](const WeightedToken &term) { return !term.variant_of.empty(); };
 	if (std::ranges::none_of(terms, is_variant))
 		return;
@@ -235,6 +225,9 @@ Result<TextQuery> parse_query(std::string_view json, Arena arena)
 	if (const filter::JsonValue *variants = object->find("variants"))
 		if (Status status = read_variants({"variants", *variants}, query.terms); !status.is_ok())
 			return status;
+	if (const filter::JsonValue *synonyms = object->find("synonyms"))
+		if (Status status = read_synonyms(*synonyms, arena, &query); !status.is_ok())
+			return status;
 	if (Status status = check_coefficients(query.k, query.b); !status.is_ok())
 		return status;
 	return query;
@@ -250,6 +243,7 @@ std::string_view print_query(const TextQuery &query, Arena arena)
 	}
 	json += '}';
 	append_variants(json, query.terms);
+	append_synonyms(json, query.synonyms);
 	if (query.match != nullptr)
 		append_match(json += R"(, "match": )", *query.match);
 	append_number(json += R"(, "k": )", query.k);

@@ -50,12 +50,6 @@ bool has_only_phrase_tokens(const filter::TextOptions &options, std::string_view
 		   (options.version == 1 || (!options.turkic_case && is_plain_ascii(text)));
 }
 
-/* Words beyond the greatest length are meant to take no space, so they share one spelling. */
-std::string spelling_of_dropped(const filter::TextOptions &options, std::string_view word)
-{
-	return std::string(1, postings::kStopwordMark).append(word.size() <= options.max_length ? word : "");
-}
-
 /* One of the first tokens stands before one of the second. */
 Condition pair_condition(std::span<const Condition> firsts, std::span<const Condition> seconds, Arena arena)
 {
@@ -156,6 +150,10 @@ Condition for_index(const Condition &condition, const filter::TextOptions &optio
 {
 	if (condition.kind == Condition::kText && indexes_all_words(options))
 		return stopwords_of_text(options, condition.word, pairs, arena);
+	if (condition.kind == Condition::kAbbreviation && indexes_all_words(options)) /* an index knows no capitals */
+		return {.kind = Condition::kPhrase,
+				.first = kept_in(arena, stopwords_of_text(options, condition.word, pairs, arena)),
+				.count = 1};
 	if (condition.kind == Condition::kSubstring && indexes_all_words(options) && pairs == Pairs::kStored)
 		return pairs_of_substring(condition.word, arena);
 	if (condition.kind == Condition::kStopPrefix && indexes_all_words(options))

@@ -21,11 +21,16 @@ inline bool indexes_all_words(const filter::TextOptions &options)
 	return options.version >= 3;
 }
 
+/* Whether a query can ask an index for stopwords alone. */
+inline bool finds_stopwords(const filter::TextOptions &options)
+{
+	return indexes_all_words(options) && options.tokenizer != filter::Tokenizer::kPrefix;
+}
+
 /* Whether a stopword of a phrase also finds a token that differs only by its accents, as "te" finds "té". */
 inline bool has_accented_twins(const filter::TextOptions &options)
 {
-	return indexes_all_words(options) && options.ascii_folding && options.n_stopwords > 0 &&
-		   options.tokenizer != filter::Tokenizer::kPrefix;
+	return finds_stopwords(options) && options.ascii_folding && options.n_stopwords > 0;
 }
 
 /* The tokens of `prefix` are only the beginnings of stems. */
@@ -67,6 +72,14 @@ inline WeightedToken *term_of(std::span<WeightedToken> terms, std::string_view t
 	const auto found = std::ranges::lower_bound(terms, token, is_shorter_or_less, &WeightedToken::token);
 	return found != terms.end() && found->token == token ? &*found : nullptr;
 }
+
+/* Within these bounds, no score overflows or vanishes in a float. */
+inline bool is_valid_idf(double idf)
+{
+	return idf >= 1e-15 && idf <= 1e15;
+}
+
+inline constexpr double kVariantWeight = 0.5;
 
 /* Gives the variants of each term half the least idf in their group. So a rare one cannot outrank the term itself. */
 void discount_variants(std::span<WeightedToken> terms);

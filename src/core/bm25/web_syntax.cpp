@@ -5,6 +5,7 @@
  */
 #include <algorithm>
 
+#include "core/bm25/synonym_entries.h"
 #include "core/bm25/tokens.h"
 #include "core/bm25/web_items.h"
 #include "core/bm25/written_words.h"
@@ -69,14 +70,25 @@ const char *start_of_compound(const filter::TextOptions &options, std::string_vi
 	return compound.empty() ? word : std::min(compound.data(), word);
 }
 
-/* Whether each match has one of some tokens, so that an index can list the candidates. */
-bool demands_a_token(const Condition &condition)
+/* Whether each match has one of some leaves that pass the test. With these, an index can list the candidates. */
+bool demands(const Condition &condition, bool (*test)(const Condition &leaf))
 {
+	const auto is_demanded = [test](const Condition &part) { return demands(part, test); };
 	if (condition.kind == Condition::kAll)
-		return std::ranges::any_of(condition.parts(), demands_a_token);
+		return std::ranges::any_of(condition.parts(), is_demanded);
 	if (condition.kind == Condition::kAny)
-		return std::ranges::all_of(condition.parts(), demands_a_token);
-	return condition.kind != Condition::kNot && !condition.is_as_written();
+		return std::ranges::all_of(condition.parts(), is_demanded);
+	return condition.kind != Condition::kNot && test(condition);
+}
+
+bool is_of_tokens(const Condition &leaf)
+{
+	return !leaf.is_as_written();
+}
+
+bool is_no_sign(const Condition &leaf)
+{
+	return leaf.kind != Condition::kSign;
 }
 
 bool has_dictionary(const filter::TextOptions &options)
@@ -150,11 +162,14 @@ public:
 	bool needs_a_token = false, lost_a_word = false;
 	/* Whether it may ask for stopwords that have no token beside them, and whether it did. */
 	bool takes_stopwords = true, took_stopwords = false;
+	bool takes_signs = true, took_signs = false; /* the same for synonyms that are signs */
 	bool corrects_to_stopwords = false;
 
 private:
 	Status check_limits() const;
 	uint32_t add_with_synonyms(uint32_t first, Conditions &group);
+	void add_entry(std::string_view entry, EntryKind kind, Conditions &any);
+	void score_synonyms(std::span<const Synonym> synonyms, SynonymGroup group);
 	void add_item(const Item &item, Conditions &group);
 	void add_unquoted(const Item &item, Conditions &parts);
 	void add_compound(const Item &item, std::string_view text, Conditions &parts);
@@ -170,6 +185,7 @@ private:
 	void add_text(std::string_view text, Conditions &group, Condition::Kind kind = Condition::kText);
 	void add_tokenless(std::string_view text, Conditions &group, Condition::Kind kind = Condition::kText);
 	void add_variants(std::string_view token, std::span<const Condition> variants);
+	std::span<const std::string_view> typed_since(uint32_t first) const;
 	bool loses_something(std::string_view text) const;
 	bool has_mistyped_word(std::string_view text);
 	const OpenWord *open(OpenWord word, bool is_prefix);
@@ -182,7 +198,7 @@ private:
 	const filter::TextOptions &tokens_;
 	Arena arena_;
 	uint32_t cut_tokens_ = 0, patterns_ = 0, texts_ = 0;
-	uint32_t opened_prefixes_ = 0, opened_words_ = 0;
+	uint32_t opened_prefixes_ = 0, opened_words_ = 0, scored_entries_ = 0;
 	size_t cut_bytes_ = 0;
 };
 
@@ -191,10 +207,12 @@ WebQuery::WebQuery(const filter::TextOptions &tokens, WebOptions options, Arena 
 {
 	items_.init(arena, 0);
 	key_words_.init(arena, 0);
+	sign_items_.init(arena, 0);
 	synonyms_.init(arena, 0);
 	open_.init(arena, 0);
 	typed_.init(arena, 0);
 	variants_.init(arena, 0);
+	groups_.init(arena, 0);
 }
 
 /* Someone who types only stopwords means them, as in "the who". */
@@ -210,16 +228,18 @@ Status WebQuery::parse(std::string_view text)
 }
 
 /* Without a required token, a guess at a mistyped stopword would match most texts. An index that lacks the stopwords would
- * have to read them all, so there none is asked for. */
+ * have to read them all, so there none is asked for. No index has signs. */
 Status WebQuery::build()
 {
 	Builder builder(*this);
 	builder.corrects_to_stopwords = options_.all_words;
 	const Status status = builder.build();
-	if (!status.is_ok() || !builder.took_stopwords || (match_ != nullptr && demands_a_token(*match_)))
+	if (!status.is_ok() || !(builder.took_stopwords || builder.took_signs) ||
+		(match_ != nullptr && demands(*match_, is_of_tokens)))
 		return status;
 	Builder again(*this);
 	again.takes_stopwords = indexes_all_words(*tokens_);
+	again.takes_signs = again.takes_stopwords && match_ != nullptr && demands(*match_, is_no_sign);
 	return again.build();
 }
 
@@ -228,6 +248,7 @@ Status WebQuery::Builder::build()
 {
 	query_.typed_.clear();
 	query_.variants_.clear();
+	query_.groups_.clear();
 	Conditions required = new_list(), optional = new_list(), group = new_list();
 	bool is_strict = true, is_wanted = false, requires_words = false;
 	for (uint32_t i = 0; i < query_.items_.size();) {
@@ -271,22 +292,57 @@ uint32_t WebQuery::Builder::add_with_synonyms(uint32_t first, Conditions &group)
 		return 1;
 	}
 	const uint32_t items = synonyms.front().items, typed_before = query_.typed_.size();
-	Conditions own = new_list(), any = new_list(), typed = new_list();
-	for (uint32_t i = first; i < first + items; i++)
-		add_item(query_.items_[i], own);
-	for (uint32_t i = typed_before; i < query_.typed_.size(); i++)
-		typed.push_back(token_condition(query_.typed_[i].token));
+	/* Like any prefix, an unfinished stopword may be on its way to another word. */
+	const std::string_view tokenless = query_.items_[first + items - 1].is_prefix ? "" : synonyms.front().tokenless;
+	Conditions own = new_list(), any = new_list();
+	if (tokenless.empty())
+		for (uint32_t i = first; i < first + items; i++)
+			add_item(query_.items_[i], own);
+	else
+		add_entry(tokenless, kind_of_entry(tokens_, tokenless), own);
 	add_joined(query_.options_.all_words ? Condition::kAll : Condition::kAny, own, any);
-	for (const Synonym &synonym : synonyms) {
-		const Conditions found = cut(synonym.text, TextSide::kQueryForms);
-		if (found.empty() || typed.empty())
-			continue;
-		query_.variants_.push_back({span_of(typed), span_of(found)});
-		if (!own.empty())
-			add_implied_phrase(synonym.text, any);
-	}
+	if (!own.empty() || !tokenless.empty())
+		for (const Synonym &synonym : synonyms)
+			add_entry(synonym.text, kind_of_entry(tokens_, synonym.text), any);
 	add_joined(Condition::kAny, any, group);
+	score_synonyms({synonyms.begin(), synonyms.end()},
+				   {.words = typed_since(typed_before), .typed = tokenless, .entries = {}});
 	return items;
+}
+
+void WebQuery::Builder::add_entry(std::string_view entry, EntryKind kind, Conditions &any)
+{
+	if (kind == EntryKind::kTokens)
+		add_implied_phrase(entry, any);
+	if (kind == EntryKind::kStopwords) {
+		const Condition stopwords = entry_condition(tokens_, entry);
+		add_text(stopwords.word, any, stopwords.kind);
+	}
+	took_signs = took_signs || kind == EntryKind::kSign;
+	if (kind == EntryKind::kSign && takes_signs)
+		add_text(entry, any, Condition::kSign);
+}
+
+/* One token for another is a plain variant, which an index scores without the text. */
+void WebQuery::Builder::score_synonyms(std::span<const Synonym> synonyms, SynonymGroup group)
+{
+	const bool is_repeated = std::ranges::any_of(
+		query_.groups_, [&](const SynonymGroup &other) { return !group.typed.empty() && other.typed == group.typed; });
+	ArenaVector<SynonymEntry> entries;
+	entries.init(arena_, 0);
+	for (const Synonym &synonym : synonyms) {
+		const EntryKind kind = kind_of_entry(tokens_, synonym.text);
+		const Conditions found = cut(synonym.text, TextSide::kQueryForms);
+		if (kind == EntryKind::kTokens && group.words.size() == 1 && found.size() == 1 &&
+			!loses_something(synonym.text))
+			add_variants(group.words[0], span_of(found));
+		else if (kind != EntryKind::kIgnored && !is_repeated && scored_entries_ + entries.size() < kMaxQuerySynonyms)
+			entries.push_back({synonym.text, {}});
+	}
+	scored_entries_ += entries.size();
+	group.entries = {entries.begin(), entries.size()};
+	if (!entries.empty())
+		query_.groups_.push_back(group);
 }
 
 void WebQuery::Builder::add_item(const Item &item, Conditions &group)
@@ -579,9 +635,18 @@ void WebQuery::Builder::add_tokenless(std::string_view text, Conditions &group, 
 
 void WebQuery::Builder::add_variants(std::string_view token, std::span<const Condition> variants)
 {
-	const Condition *typed = variants.empty() ? nullptr : kept_in(arena_, token_condition(token));
 	for (const Condition &variant : variants)
-		query_.variants_.push_back({{typed, 1}, {&variant, 1}});
+		query_.variants_.push_back({token, variant.word});
+}
+
+/* Distinct tokens, in the arena. */
+std::span<const std::string_view> WebQuery::Builder::typed_since(uint32_t first) const
+{
+	const std::span typed(query_.typed_.begin() + first, std::min(query_.typed_.size() - first, kMostSynonymWords));
+	auto *tokens = arena_.allocate<std::string_view>(typed.size());
+	std::string_view *end = std::ranges::transform(typed, tokens, &WeightedToken::token).out;
+	std::sort(tokens, end);
+	return {tokens, std::unique(tokens, end)};
 }
 
 /* Null for a word that allows no typo, and beyond the limits. Repeated words have one too, which bounds the condition. */

@@ -2,8 +2,10 @@
  * web_variants.cpp: the terms of a typed query, with the tokens that its words also stand for. See vecext/websearch.h.
  */
 #include <algorithm>
+#include <cmath>
 #include <vector>
 
+#include "core/bm25/synonym_entries.h"
 #include "core/bm25/tokens.h"
 #include "vecext/websearch.h"
 
@@ -60,18 +62,6 @@ std::span<const Condition> most_frequent(postings::WordSet &words, size_t count,
 	return {tokens, best.size()};
 }
 
-/* Null if the limit of terms has left them all out. */
-template <class Wanted>
-WeightedToken *rarest_of(std::span<const Condition> tokens, std::span<WeightedToken> terms, Wanted wanted)
-{
-	WeightedToken *rarest = nullptr;
-	for (const Condition &token : tokens)
-		if (WeightedToken *term = term_of(terms, token.word);
-			term != nullptr && wanted(term) && (rarest == nullptr || term->idf > rarest->idf))
-			rarest = term;
-	return rarest;
-}
-
 } /* namespace */
 
 postings::WordFilter OpenWord::filter() const
@@ -105,6 +95,12 @@ bool WebQuery::choose(OpenWord &word, postings::WordSet &found)
 Status WebQuery::finish(TextQuery *query)
 {
 	sort_synonyms();
+	/* In "the WHO", the article is not meant. */
+	has_only_stopwords_ = has_only_stopwords_ && std::ranges::none_of(synonyms_, [this](const Synonym &synonym) {
+							  return !synonym.tokenless.empty() &&
+									 !items_[synonym.first_item + synonym.items - 1].is_prefix &&
+									 entry_condition(*tokens_, synonym.tokenless).kind == Condition::kAbbreviation;
+						  });
 	if (has_only_stopwords_ || !open_.empty() || !synonyms_.empty())
 		if (Status status = build(); !status.is_ok())
 			return status;
@@ -113,11 +109,18 @@ Status WebQuery::finish(TextQuery *query)
 	terms.init(arena_, typed_.size());
 	for (const WeightedToken &term : typed_)
 		terms.push_back(term);
-	for (const Variant &variant : variants_)
-		for (const std::span<const Condition> side : {variant.typed, variant.found})
-			for (const Condition &token : side)
-				if (terms.size() < kMaxQueryTerms && term_of({typed_.begin(), typed_.size()}, token.word) == nullptr)
-					terms.push_back({token.word, 1});
+	const auto add = [&](std::string_view token) {
+		if (terms.size() < kMaxQueryTerms && term_of({typed_.begin(), typed_.size()}, token) == nullptr)
+			terms.push_back({token, 1});
+	};
+	for (const Variant &variant : variants_) {
+		add(variant.typed);
+		add(variant.found);
+	}
+	/* These are only counted. weigh() removes them again. */
+	for (const SynonymGroup &group : groups_)
+		for (const SynonymEntry &entry : group.entries)
+			std::ranges::for_each(tokens_of_entry(*tokens_, entry.text, arena_), add);
 	keep_distinct_terms(terms);
 	query->terms = {terms.begin(), terms.size()};
 	query->match = match_;
@@ -128,28 +131,49 @@ Status WebQuery::finish(TextQuery *query)
 void WebQuery::weigh(TextQuery *query)
 {
 	const std::span<WeightedToken> terms = query->terms;
-	std::vector<bool> is_typed(variants_.empty() ? 0 : terms.size());
-	for (size_t i = 0; i < is_typed.size(); i++)
+	weigh_synonyms(terms);
+	query->synonyms = {groups_.begin(), groups_.size()};
+	std::vector<bool> is_typed(terms.size());
+	for (size_t i = 0; i < terms.size(); i++)
 		is_typed[i] = term_of({typed_.begin(), typed_.size()}, terms[i].token) != nullptr;
-	const auto any = [](const WeightedToken *) { return true; };
 	for (const Variant &variant : variants_)
-		if (const WeightedToken *term = rarest_of(variant.typed, terms, any))
+		if (const WeightedToken *term = term_of(terms, variant.typed))
 			is_typed[term - terms.data()] = true; /* a prefix may be no token */
 	for (const Variant &variant : variants_) {
-		const WeightedToken *typed = rarest_of(variant.typed, terms, any);
-		WeightedToken *found =
-			rarest_of(variant.found, terms, [&](const WeightedToken *term) { return !is_typed[term - terms.data()]; });
-		if (typed != nullptr && found != nullptr && found->variant_of.empty())
-			found->variant_of = typed->token;
+		/* The limit of terms may have left either out. */
+		WeightedToken *found = term_of(terms, variant.found);
+		if (found != nullptr && term_of(terms, variant.typed) != nullptr && !is_typed[found - terms.data()] &&
+			found->variant_of.empty())
+			found->variant_of = variant.typed;
 	}
 	size_t kept = 0;
 	for (size_t i = 0; i < terms.size(); i++)
-		if (is_typed.empty() || is_typed[i] || !terms[i].variant_of.empty())
+		if (is_typed[i] || !terms[i].variant_of.empty())
 			terms[kept++] = terms[i];
 	query->terms = terms.first(kept);
 	discount_variants(query->terms);
 	if (asks_for_any_term(*query, arena_))
 		query->match = nullptr;
+}
+
+/* An entry is about as frequent as its rarest token, and a group as its most frequent entry or word. */
+void WebQuery::weigh_synonyms(std::span<WeightedToken> terms)
+{
+	const auto idf_of = [terms](std::string_view token) {
+		const WeightedToken *term = term_of(terms, token);
+		return term != nullptr ? term->idf : 1;
+	};
+	for (SynonymGroup &group : groups_) {
+		double least = HUGE_VAL;
+		for (const std::string_view word : group.words)
+			least = std::min(least, idf_of(word));
+		for (SynonymEntry &entry : group.entries)
+			if (const auto tokens = tokens_of_entry(*tokens_, entry.text, arena_); !tokens.empty()) {
+				entry.rarest = std::ranges::max(tokens, {}, idf_of);
+				least = std::min(least, idf_of(entry.rarest));
+			}
+		group.idf = std::isinf(least) ? 1 : least;
+	}
 }
 
 } /* namespace vecext::bm25 */

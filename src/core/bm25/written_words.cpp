@@ -3,7 +3,10 @@
  */
 #include "core/bm25/written_words.h"
 
+#include <unicode/uchar.h>
+
 #include "core/bm25/tokens.h"
+#include "core/embed/words.h"
 #include "core/filter/letters.h"
 
 namespace vecext::bm25 {
@@ -43,6 +46,33 @@ bool has_telling_joint(const filter::TextOptions &options, const WrittenWord &wo
 		return options.tokenizer != filter::Tokenizer::kCode || word.joint == "@";
 	return word.joint.size() == 1 && !filter::is_space(static_cast<uint8_t>(word.joint[0])) &&
 		   is_digit(*(word.joint.data() - 1)) && is_digit(word.source.front());
+}
+
+bool is_in_capitals(std::string_view word) noexcept
+{
+	int capitals = 0;
+	while (!word.empty()) {
+		const auto c = static_cast<UChar32>(take_character(word));
+		if (u_islower(c) != 0)
+			return false;
+		capitals += u_isupper(c) != 0 ? 1 : 0;
+	}
+	return capitals > 1;
+}
+
+size_t find_bytes(const Condition &sought, std::string_view text, size_t from) noexcept
+{
+	const std::string_view bytes = sought.word;
+	size_t at = text.find(bytes, from);
+	while (sought.kind == Condition::kSign && at != std::string_view::npos &&
+		   (text.substr(0, at).ends_with(bytes) || text.substr(at + bytes.size()).starts_with(bytes)))
+		at = text.find(bytes, at + bytes.size());
+	return at;
+}
+
+std::string spelling_of_dropped(const filter::TextOptions &options, std::string_view word)
+{
+	return std::string(1, postings::kStopwordMark).append(word.size() <= options.max_length ? word : "");
 }
 
 std::string as_prefix(std::string_view word)

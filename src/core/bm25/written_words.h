@@ -32,6 +32,16 @@ inline bool is_article(std::string_view word)
 	return std::ranges::count(kArticles, word) > 0;
 }
 
+/* Whether it has two or more capital letters and no small one. */
+bool is_in_capitals(std::string_view word) noexcept;
+
+/* The next place of a kSubstring or a kSign, or npos. A sign is not found where it is doubled, as + is in C++. */
+size_t find_bytes(const postings::Condition &sought, std::string_view text, size_t from = 0) noexcept;
+
+/* What an index stores of a word that is no token. Words beyond the greatest length are meant to take no space, so they
+ * share one spelling. */
+std::string spelling_of_dropped(const filter::TextOptions &options, std::string_view word);
+
 /* Lower case gives a sigma its final form, although the word goes on. */
 std::string as_prefix(std::string_view word);
 

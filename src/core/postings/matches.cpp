@@ -75,7 +75,9 @@ private:
 			return !keeps(doubt) || add_all(condition.parts(), doubt, bits);
 		case Condition::kText:
 		case Condition::kUnstemmed:
+		case Condition::kAbbreviation:
 		case Condition::kStopPrefix:
+		case Condition::kSign:
 		case Condition::kSubstring:
 			if (keeps(doubt))
 				std::fill_n(bits, words_, kAllBits);

@@ -38,7 +38,8 @@ float TextScoring::bound(VectorView text) const noexcept
 		if (!term.is_variant)
 			score += std::exchange(best, 0);
 		if (const uint32_t *at = std::lower_bound(text.keys, end, term.key); at != end && *at == term.key)
-			best = std::max(best, term_score(term.weight, greatest_count(text.values[at - text.keys]), text_norm));
+			best = std::max(
+				best, term_score(term.weight, greatest_count(term.count, text.values[at - text.keys]), text_norm));
 	}
 	return score + best;
 }

@@ -43,7 +43,8 @@ bool TextPass::find_readings(Arena arena, SegmentQuery &query, VectorView keys, 
 	const auto add = [&](const List &list, const TextTerm &term) {
 		has_group = has_group && term.is_variant;
 		if (list.documents > 0)
-			new (end++) Reading{list, ListCursor(list), term.token, term.weight, std::exchange(has_group, true), 0};
+			new (end++)
+				Reading{list, ListCursor(list), term.token, term.weight, term.count, std::exchange(has_group, true), 0};
 	};
 	for (const List &list : digits)
 		add(list, {});
@@ -55,8 +56,8 @@ bool TextPass::find_readings(Arena arena, SegmentQuery &query, VectorView keys, 
 	/* A term scores most in a text that has nothing else. */
 	double reach = 0, best = 0;
 	for (auto term = lists.terms.rbegin(); term != lists.terms.rend(); ++term) {
-		const float count = TextScoring::greatest_count(term->list.greatest);
-		const float norm = scoring_.norm(whole_count(term->list.greatest));
+		const float count = TextScoring::greatest_count(term->count, term->list.greatest);
+		const float norm = scoring_.norm(term->count == TextTerm::kOnce ? 0 : whole_count(term->list.greatest));
 		best = std::max<double>(best, TextScoring::term_score(term->weight, count, norm));
 		term->reach = (reach + best) * rounding_;
 		if (!term->is_variant)
@@ -70,7 +71,7 @@ bool TextPass::has_exact_scores(uint32_t segment, bool &is_exact)
 	SegmentLists &lists = lists_[segment];
 	for (; lists.is_exact && lists.checked_terms < lists.terms.size(); lists.checked_terms++) {
 		const Reading &term = lists.terms[lists.checked_terms];
-		lists.is_exact = term.list.greatest < kGreatestCount;
+		lists.is_exact = term.count == TextTerm::kExact && term.list.greatest < kGreatestCount;
 		if (lists.is_exact && !owns_key(queries_[segment].source(), term.token, lists.is_exact))
 			return false;
 	}
@@ -292,8 +293,8 @@ bool TextPass::read_norms()
 
 bool TextPass::add_term(Reading &reading)
 {
-	return match(reading, [weight = reading.weight](Scored &candidate, uint32_t stored) {
-		const float count = TextScoring::greatest_count(static_cast<float>(stored));
+	return match(reading, [weight = reading.weight, kind = reading.count](Scored &candidate, uint32_t stored) {
+		const float count = TextScoring::greatest_count(kind, static_cast<float>(stored));
 		candidate.score += TextScoring::term_score(weight, count, candidate.norm);
 	});
 }
@@ -303,8 +304,9 @@ bool TextPass::add_best_term(std::span<Reading> group)
 	best_.resize(candidates_.size());
 	std::ranges::fill(best_, 0);
 	for (Reading &reading : group) {
-		const auto keep_best = [this, weight = reading.weight](const Scored &candidate, uint32_t stored) {
-			const float count = TextScoring::greatest_count(static_cast<float>(stored));
+		const auto keep_best = [this, weight = reading.weight, kind = reading.count](const Scored &candidate,
+																					 uint32_t stored) {
+			const float count = TextScoring::greatest_count(kind, static_cast<float>(stored));
 			float &best = best_[static_cast<uint32_t>(&candidate - candidates_.begin())];
 			best = std::max(best, TextScoring::term_score(weight, count, candidate.norm));
 		};

@@ -33,6 +33,7 @@ private:
 		ListCursor cursor;
 		std::string_view token;
 		float weight;
+		TextTerm::Count count;
 		bool is_variant; /* it belongs to the group of the reading before it */
 		double reach;    /* no document gains more from this term and the later ones */
 	};

@@ -41,7 +41,8 @@ OverlapOperand relate_texts(const types::TextRanker &ranker, const bm25::TextQue
 	if (operand.match != nullptr)
 		return needs_a_term(*operand.match, query.terms) ? OverlapOperand::kSomeTerms : OverlapOperand::kOther;
 	const bool is_part = std::ranges::includes(query.terms, operand.terms, filter::is_shorter_or_less, token, token);
-	return is_part ? part_of(operand.terms.size(), query.terms.size()) : OverlapOperand::kOther;
+	/* A synonym lets the search meet texts that have no term. */
+	return is_part ? part_of(operand.terms.size(), query.terms.size() + query.synonyms.size()) : OverlapOperand::kOther;
 }
 
 } /* namespace */

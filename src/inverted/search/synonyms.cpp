@@ -1,5 +1,6 @@
 /*
  * synonyms.cpp: see synonyms.h. The rows are found with @@, so an inverted index on their words serves.
+ * That has no signs, so a second statement compares these whole.
  */
 #include "inverted/search/synonyms.h"
 
@@ -64,22 +65,30 @@ std::span<const std::string_view> entries_of(HeapTuple row, TupleDesc columns, i
 	return {entries.begin(), entries.size()};
 }
 
+/* The SQL for an array of them. */
+const char *array_of(std::span<const std::string_view> signs)
+{
+	const char *elements = nullptr;
+	for (const std::string_view sign : signs) {
+		const char *literal = quote_literal_cstr(types::escaped_for_server(pnstrdup(sign.data(), sign.size())));
+		elements = elements != nullptr ? psprintf("%s, %s", elements, literal) : literal;
+	}
+	return psprintf("ARRAY[%s]::pg_catalog.text[]", elements);
+}
+
 } /* namespace */
 
 void read_synonyms(Relation index, const char *name, bm25::WebQuery &query)
 {
 	const Oid table = open_synonyms(index, name);
 	const char *words = list_column(table, "words", Need::kRequired);
+	const char *also_finds = list_column(table, "also_finds", Need::kOptional);
 	const TextLookup lookup(index);
-	const char *statement =
-		psprintf("SELECT %s, %s FROM %s WHERE %s LIMIT %d", words, list_column(table, "also_finds", Need::kOptional),
-				 quoted_name(table), lookup.matches(words, TEXTARRAYOID), kMostSynonymEntries + 1);
-	bm25::TextQuery keys = {.terms = {}, .parameters = text_parameters(index)};
-	types::run_in_core([&] { keys.terms = query.synonym_keys(); });
-	if (keys.terms.empty())
-		return;
+	bm25::SynonymKeys keys = {};
+	types::run_in_core([&] { keys = query.synonym_keys(); });
+	const bm25::TextQuery sought = {.terms = {}, .parameters = text_parameters(index), .match = keys.condition};
 	size_t entries = 0;
-	lookup.run(statement, keys, [&](HeapTuple row, TupleDesc columns) {
+	const auto add_row = [&](HeapTuple row, TupleDesc columns) {
 		const bm25::SynonymRow lists = {entries_of(row, columns, 1), entries_of(row, columns, 2)};
 		entries += lists.words.size();
 		if (entries > kMostSynonymEntries)
@@ -87,7 +96,16 @@ void read_synonyms(Relation index, const char *name, bm25::WebQuery &query)
 							errmsg("the rows of \"%s\" that share a word with the query have more than %d entries",
 								   get_rel_name(table), kMostSynonymEntries)));
 		types::run_in_core([&] { query.add_synonyms(lists, pg::throwing_arena(CurrentMemoryContext)); });
-	});
+	};
+	const auto read_rows = [&](const char *condition) {
+		lookup.run(psprintf("SELECT %s, %s FROM %s WHERE %s LIMIT %d", words, also_finds, quoted_name(table), condition,
+							kMostSynonymEntries + 1),
+				   sought, add_row);
+	};
+	if (keys.condition != nullptr)
+		read_rows(lookup.matches(words, TEXTARRAYOID));
+	if (!keys.signs.empty())
+		read_rows(psprintf("%s OPERATOR(pg_catalog.&&) %s", words, array_of(keys.signs)));
 }
 
 } /* namespace vecext::inverted */
