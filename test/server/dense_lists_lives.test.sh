@@ -6,6 +6,8 @@
 
 server_start main fsync=off wal_keep_size=1GB wal_consistency_checking=generic max_standby_streaming_delay=-1
 load_models
+must "CREATE EXTENSION pageinspect"
+centres() { sql "SELECT 1 + (get_byte(get_raw_page('items_v', 0), 32) >> 7)"; } # by the feature flags
 
 model_table "$(rows_of 1 600)"
 must -c "DELETE FROM items" -c "VACUUM items" "INSERT INTO items $(rows_of 2 3000); SELECT inverted_merge('items_v')"
@@ -63,8 +65,7 @@ read -r _ <&"${reader[0]}"
 use main
 must "INSERT INTO items $(rows_of 2 5000 1001)"
 # This snapshot keeps the deleted rows from being pruned, which would stop the replay.
-PGAPPNAME=holder sql "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT pg_sleep(600) FROM meaning LIMIT 1" >/dev/null 2>&1 &
-eventually "count(*) = 1 FROM pg_stat_activity WHERE application_name = 'holder' AND backend_xmin IS NOT NULL"
+hold_snapshot
 must -c "DELETE FROM items WHERE id <= 1000" "SELECT inverted_merge('items_v')"
 is "$(stats rows)" 4800 "new codes leave out only the rows that are gone"
 wait_for_replay main standby
@@ -72,21 +73,20 @@ use main
 echo "$nearest COMMIT;" >&"${reader[1]}"
 is "$(head -n 5 <&"${reader[0]}")" "$wanted" "an old snapshot on a standby finds its rows among them"
 echo '\q' >&"${reader[1]}"
-must "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'holder'"
+end_snapshot
 server_stop standby
 
-# Without room for the large segment, the index keeps both centres.
-model_table "$(rows_of 1 600)"
-must "INSERT INTO items $(rows_of 2 7000 601)"
-tight="SET maintenance_work_mem = '1MB'; SET temp_file_limit = 0"
-like "$(sql -c "$tight" "SELECT inverted_merge('items_v')" 2>&1)" "skipping a merge" "a change of the centre can lack room"
-must "INSERT INTO items $(rows_of 2 8000 7001)"
+# New codes wait while half of the rows are dead and cannot be removed.
+model_table "$(rows_of 1 6000)"
+hold_snapshot
+must -c "$(change_to 2)" -c "VACUUM items" "INSERT INTO items $(rows_of 2 7000 6001)"
+is "$(centres)" 2 "an old snapshot leaves an index with two centres"
 server_crash main
 server_start main fsync=off
-ok "an index with two centres is clean after a crash, and keeps its recall" sql "SELECT excess(2)"
+ok "it is clean after a crash, and keeps its recall" sql "SELECT excess(2)"
 must "VACUUM items"
 as_new "VACUUM has finished that change" 2
-is "$(stats unlisted_pages)" 0 "the former centre leaves no page behind"
+is "$(centres) $(stats unlisted_pages)" "1 0" "the former centre leaves no page behind"
 
 # The snapshot of a worker could keep VACUUM from removing the old rows.
 vacuum_alone() {

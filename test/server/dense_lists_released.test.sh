@@ -19,8 +19,11 @@ before=$(sql "$cost")
 server_crash main
 server_start main fsync=off
 is "$(sql "$cost")" "$before" "the new library searches its segments and pending rows as before"
-like "$(sql -c "SET maintenance_work_mem = '1MB'; SET temp_file_limit = 0" "VACUUM items" 2>&1)" "skipping a merge" \
-	"VACUUM replaces the centre, but has no room for new codes"
+
+# VACUUM replaces the centre, but leaves the codes while half of the rows wait for their removal.
+hold_snapshot
+must -c "UPDATE items SET v = v + array_fill(0.001, '{128}')::vector" "VACUUM items"
+end_snapshot
 
 server_stop main
 STAGE_BIN=$old_stage_bin server_start main fsync=off

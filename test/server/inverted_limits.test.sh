@@ -18,7 +18,7 @@ in_database() {
 roomily() { PGOPTIONS="$PGOPTIONS -c temp_file_limit=-1" "$@"; }
 frozen_age() { sql "SELECT age(relfrozenxid) FROM pg_class WHERE relname = 'items'"; }
 
-for kind in sparsevec:12000 multivec:1500 vector:12000; do
+for kind in sparsevec:12000 multivec:1500 vector:32000; do
 	rows=${kind#*:} kind=${kind%:*}
 	in_database "$kind"
 	roomily new_table $((rows / 4))
@@ -31,7 +31,7 @@ done
 must "$roomy; SELECT inverted_merge('items_v', true); DELETE FROM items WHERE id % 4 = 1"
 like "$(sql "VACUUM FREEZE items" 2>&1)" 'WARNING: +skipping a merge of index "items_v" for lack of room' \
 	"VACUUM warns of a compaction that it leaves out"
-is "$(frozen_age) $(stats dead_rows)" "0 3750" "and does the rest"
+is "$(frozen_age) $(stats dead_rows)" "0 10000" "and does the rest"
 must -c "$roomy" "VACUUM items"
 is "$(stats dead_rows)" 0 "with room, the next one makes up for it"
 
@@ -68,12 +68,12 @@ fi
 server_stop main
 server_start main "${tight[@]}" max_worker_processes=8
 export PGDATABASE=of_vector
-new_table 0 1000
-for _ in 1 2 3 4 5 6; do
-	must "CALL add_rows(1000)"
-	eventually "inverted_pending_rows('items_v') < 500" || break
+new_table 1000 6000
+for _ in 1 2 3 4 5; do
+	must "CALL add_rows(6000)"
+	eventually "inverted_pending_rows('items_v') < 3000" || break
 done
-at_most "$(stats pending_rows)" 500 "a worker goes on flushing when its compactions have no room"
+at_most "$(stats pending_rows)" 3000 "a worker goes on flushing when its compactions have no room"
 ok "and ends" eventually "count(*) = 0 FROM pg_stat_activity WHERE backend_type = 'vecext merge worker'"
 like "$(cat "$(server_log main)")" "LOG: +skipping a merge" "it logs what it left out"
 is "$(grep -c 'ERROR' "$(server_log main)")" 0 "nothing has failed"

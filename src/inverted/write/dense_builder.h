@@ -61,7 +61,7 @@ private:
 	MetaPage meta_;
 	Metric metric_;
 	Size memory_ = Size{1024} * maintenance_work_mem;
-	ScratchPages scratch_{memory_ / 4};
+	ScratchPages scratch_{scratch_memory(ValueKind::kDense)};
 	ivf::Builder *rows_;
 	const ivf::Coder *coder_;
 	uint8 *code_ = nullptr;

@@ -197,7 +197,7 @@ Segment write_flush(SegmentWriter &writer, SegmentBuilder &builder, const Segmen
 {
 	if (inputs.count == 0)
 		return builder.write(writer, writer.number(), SegmentUse::kSearched);
-	ScratchPages scratch(quarter_of_memory());
+	ScratchPages scratch(scratch_memory(ValueKind::kSparse));
 	const postings::MergeInput fresh = {&scratch, builder.write(scratch, 0, SegmentUse::kTemporary)};
 	const Segment segment = writer.merge(inputs, &fresh);
 	scratch.close();

@@ -16,6 +16,7 @@ extern "C" {
 
 #include "inverted/pages/options.h"
 #include "inverted/write/free_pages.h"
+#include "inverted/write/scratch_pages.h"
 #include "vecext/ivf/build.h"
 
 namespace vecext::inverted {
@@ -73,7 +74,7 @@ uint64 megabytes_of(uint64 pages)
 } /* namespace */
 
 /* A segment can be twice as large as its pending rows. Of other kinds than dense vectors, only a flush into other
- * segments has temporary pages. A quarter of the memory holds the first of those. */
+ * segments has temporary pages. Memory holds the first of those. */
 MergeSize size_of_merge(Relation index, const MetaPage &meta, const SegmentList &inputs, PendingPart pending)
 {
 	constexpr uint64 kGrowthOfPending = 2, kPagesPerSparePage = 8;
@@ -89,7 +90,7 @@ MergeSize size_of_merge(Relation index, const MetaPage &meta, const SegmentList 
 		size.temporary = ivf::scratch_pages(rows, std::max<int64>(meta.dimensions, 1), option_lists_per_row(index));
 	else if (inputs.count > 0)
 		size.temporary = kGrowthOfPending * pending.pages;
-	size.temporary -= std::min(size.temporary, uint64{1024} * maintenance_work_mem / 4 / BLCKSZ);
+	size.temporary -= std::min(size.temporary, uint64{scratch_memory(meta.kind()) / BLCKSZ});
 	return size;
 }
 

@@ -13,6 +13,14 @@ extern "C" {
 
 namespace vecext::inverted {
 
+/* For the temporary pages of a merge. All codes of dense vectors pass through them, so these get enough to merge a
+ * small index without a temporary file. */
+inline Size scratch_memory(ValueKind kind)
+{
+	constexpr Size kLeastForDense = Size{8} << 20;
+	return Max(Size{1024} * maintenance_work_mem / 4, is_dense(kind) ? kLeastForDense : 0);
+}
+
 class ScratchPages final : public postings::PageReader, public postings::PageWriter {
 public:
 	/* Allocates in the current memory context, which must outlive it. */
