@@ -75,7 +75,9 @@ void limit_backlog(Relation index, const BacklogChange &change)
 	const uint64 before = change.before.size(), after = change.after.size(), limit = pending_limit(index, change.after);
 	if (after < limit)
 		return;
-	const uint64 cap = pages::is_ours_alone(index) ? limit : limit * kBacklogCapFactor;
+	/* Floats take eight times the room of codes, and the file would keep that. */
+	const bool has_floats = change.after.is_dense && !change.after.has_centre;
+	const uint64 cap = has_floats || pages::is_ours_alone(index) ? limit : limit * kBacklogCapFactor;
 	/* Ask at the limit, and again now and then in case nobody has come. */
 	const uint64 step = Max(limit / 2, uint64{1});
 	if (after >= cap)

@@ -88,6 +88,11 @@ must "VACUUM items"
 as_new "VACUUM has finished that change" 2
 is "$(centres) $(stats unlisted_pages)" "1 0" "the former centre leaves no page behind"
 
+model_table "$(rows_of 1 0)"
+must "ALTER INDEX items_v RESET (pending_limit)"
+must "INSERT INTO items $(rows_of 1 4000)"
+at_most "$(stats "index_bytes / 8192")" 120 "the first rows do not pile up as floats"
+
 # The snapshot of a worker could keep VACUUM from removing the old rows.
 vacuum_alone() {
 	eventually "count(*) = 0 FROM pg_stat_activity WHERE backend_type = 'vecext merge worker'" || bail_out "a worker goes on"
