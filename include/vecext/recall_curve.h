@@ -44,7 +44,7 @@ struct EffortByRank {
 /* A stored format. */
 struct RecallCurve {
 	MissSeries by_rank[kMeasuredRankCount];
-	MissSeries poor; /* the share of queries that find at most five of their ten rows */
+	MissSeries unused; /* only version 0.4.0 writes and reads it */
 
 	bool is_empty() const;
 	/* The rest needs a curve that is not empty. */

@@ -79,7 +79,7 @@ EffortByRank EffortByRank::times(float factor) const
 bool RecallCurve::is_empty() const
 {
 	const auto has_no_step = [](const MissSeries &series) { return series.first_ef == 0 || series.shares[0] == 0; };
-	return has_no_step(poor) || std::ranges::any_of(by_rank, has_no_step);
+	return std::ranges::any_of(by_rank, has_no_step);
 }
 
 EffortByRank RecallCurve::effort_for(double recall) const

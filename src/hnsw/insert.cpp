@@ -52,7 +52,9 @@ void insert_into_graph(Relation index, const MetaPage &meta, const RowId &row, c
 	writer->init(index, handle, CurrentMemoryContext);
 	writer->search().count_deleted();
 	const InsertedRow inserted = insert_row(*writer, row, value, {InvalidBlockNumber, 0}, kNoSource);
-	LostNodes lost(*writer, inserted.how == Inserted::kAsNode ? 1 : 0, inserted.node);
+	const uint64 new_nodes = inserted.how == Inserted::kAsNode ? 1 : 0;
+	count_new_nodes(index, new_nodes);
+	LostNodes lost(*writer, new_nodes, inserted.node);
 	while (lost.examine_next()) {
 	}
 	refresh_copy(writer->graph());

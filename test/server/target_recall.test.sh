@@ -101,9 +101,76 @@ at_most "$(sql "$pages; SELECT (hnsw_recall('scaled_v', 250, 10, 10) - hnsw_reca
 	ARRAY(SELECT q FROM ask)))::numeric")" 0.05 "nor do those of other lengths, by inner product"
 at_most "$(sql "$pages; SET hnsw.iterative_scan = strict_order; SET hnsw.target_recall = 0.99;
 	SELECT hnsw_recall('item_v', 50, 10, 10)")" 0.85 "its ef_search overrides a target in iterative scans too"
-sql "BEGIN; INSERT INTO line SELECT ARRAY[i, 0] FROM generate_series(1, 1000) i; SELECT hnsw_merge('line_v'); ROLLBACK;
-	SELECT hnsw_measure('line_v')" >/dev/null
-is "$(stats "" stale line_v)" t "a curve is stale if its snapshot did not see most rows"
+
+# Before the first curve.
+sql "CREATE TABLE many AS SELECT ARRAY[i % 181, i / 181]::vector(2) AS v FROM generate_series(1, 32000) i;
+	CREATE INDEX many_v ON many USING hnsw (v vector_l2_ops) WITH (m = 8, ef_construction = 16)"
+at_least "$(stats "" ef_search many_v)" 60 "without a curve, the default effort grows with the index"
+is "$(stats "SET hnsw.ef_search = 40" ef_search many_v)" 40 "an explicit one does not"
+sql "SELECT hnsw_measure('many_v')" >/dev/null
+is "$(stats "" ef_search many_v)" 40 "with a curve, easy data returns to the least effort"
+for copy in on off; do
+	at_most "$(stats "SET hnsw.use_copy = $copy" ef_search)" \
+		$((2 * $(stats "SET hnsw.use_copy = $copy; SET hnsw.target_recall = 0.95" ef_search))) \
+		"on hard data, the default is less than twice the effort for 0.95, copy $copy"
+done
+
+# Queries in clusters that have no rows.
+sql "SET vecext.measure_recall = off; SELECT setseed(0.8);
+	CREATE FUNCTION spread(factor float8) RETURNS vector RETURN (SELECT array_agg(factor * (random() - 0.5)) FROM generate_series(1, 128));
+	CREATE TABLE centre AS SELECT n, spread(1) AS c FROM generate_series(1, 120) n;
+	CREATE TABLE island AS SELECT (c + spread(0.4))::vector(128) AS v FROM centre, generate_series(1, 300) WHERE n <= 20;
+	CREATE INDEX island_v ON island USING hnsw (v vector_l2_ops) WITH (copy = keep);
+	SELECT hnsw_prewarm('island_v'); SELECT hnsw_measure('island_v'); ANALYZE island" >/dev/null
+far_recall() { sql "$1; SELECT hnsw_recall('island_v', 100, 10, NULL, array_agg(c))::numeric(4, 3) FROM centre WHERE n > 20"; }
+at_most "$(far_recall "$pages; SET hnsw.ef_search = 40")" 0.92 "an explicit ef_search stays too low for queries far from all rows"
+for copy in on off; do
+	at_least "$(far_recall "SET hnsw.use_copy = $copy")" 0.95 "the default finds their rows, copy $copy"
+	at_least "$(far_recall "SET hnsw.use_copy = $copy; SET hnsw.target_recall = 0.99")" 0.99 "  and a target finds more"
+done
+near_buffers() {
+	sql "$pages; $1; EXPLAIN (ANALYZE, BUFFERS) SELECT FROM centre,
+		LATERAL (SELECT FROM island ORDER BY v <-> c LIMIT 10) s WHERE n <= 20" | grep -om1 'hit=[0-9]*' | cut -d= -f2
+}
+at_most "$(near_buffers "SET enable_seqscan = off")" $(($(near_buffers "SET enable_seqscan = off; SET hnsw.ef_search = 40") * 11 / 10)) \
+	"queries among the rows do not pay for that"
+
+# Only a change makes a curve stale.
+quiet() { sql "SET vecext.measure_recall = off; SET client_min_messages = warning; $1" >/dev/null; }
+grid() { echo "SELECT ARRAY[i % 37, i % 41, i % 43] FROM generate_series($1, $2) i"; }
+measure_calm="SELECT hnsw_measure('calm_v')"
+for change in "INSERT INTO calm SELECT NULL FROM generate_series(1, 6000); ANALYZE calm" \
+	"DELETE FROM calm WHERE (v::real[])[1] < 15" "DELETE FROM calm" "BEGIN; INSERT INTO calm $(grid 1501 3000); ROLLBACK"; do
+	quiet "DROP TABLE IF EXISTS calm; CREATE TABLE calm (v vector(3)); INSERT INTO calm $(grid 1 1500);
+		CREATE INDEX calm_v ON calm USING hnsw (v vector_l2_ops) WITH (pending_limit = 0)"
+	quiet "$change; $measure_calm"
+	is "$(stats "" stale calm_v)" f "a new curve is fresh after ${change:0:42}"
+done
+quiet "INSERT INTO calm VALUES (NULL); INSERT INTO calm $(grid 3001 4600)"
+is "$(stats "" stale calm_v)" t "direct inserts count as growth, without ANALYZE"
+exec 8> >(psql -XAtq >/dev/null)
+echo "BEGIN; INSERT INTO calm $(grid 4601 9000); SELECT pg_advisory_lock(7);" >&8
+locks() { sql "SELECT count(*) FROM pg_locks WHERE $1"; }
+becomes 1 "a large insert is open" locks "locktype = 'advisory'"
+quiet "$measure_calm"
+is "$(stats "" stale calm_v)" t "a curve is stale if its snapshot did not see uncommitted rows"
+echo "COMMIT;" >&8
+
+# One measurement serves both callers. The lock of that session holds the worker in the index's expression.
+becomes 0 "no worker is left" workers
+sql "CREATE FUNCTION gate(v vector) RETURNS vector IMMUTABLE LANGUAGE plpgsql AS
+	\$\$ BEGIN PERFORM pg_advisory_xact_lock_shared(7) WHERE current_setting('track_counts') = 'off'; RETURN v; END \$\$;
+	CREATE TABLE gated (v vector(3)); INSERT INTO gated $(grid 1 1200);
+	CREATE INDEX gated_v ON gated USING hnsw ((gate(v)::vector(3)) vector_l2_ops) WITH (target_recall = 0.9)"
+becomes 1 "a worker measures" locks "locktype = 'advisory' AND NOT granted"
+called_at=$(sql "SELECT now()")
+sql "SELECT hnsw_measure('gated_v')" >/dev/null 8>&- &
+by_hand=$!
+becomes 1 "hnsw_measure waits for it" locks "locktype = 'page' AND NOT granted"
+exec 8>&-
+wait "$by_hand"
+is "$(stats "" "measured_at < '$called_at', stale" gated_v)" "t|f" "and takes the worker's curve"
+sql "DROP TABLE many, island, calm, gated"
 
 if in_long_run "large groups of near copies"; then
 	sql "SELECT setseed(0.7); CREATE TABLE crowd AS SELECT (v + noise() * array_fill(0.002, '{120}')::vector)::vector(120) AS v

@@ -25,7 +25,7 @@ MissSeries miss_series(uint16_t first_ef, std::initializer_list<double> shares)
 TEST(RecallCurve, InterpolatesBetweenEfsAndRanks)
 {
 	const MissSeries usual = miss_series(10, {0.4, 0.2, 0.1, 0.05, 0.025});
-	const RecallCurve curve = {{usual, usual, miss_series(100, {0.16, 0.08, 0.04})}, usual};
+	const RecallCurve curve = {{usual, usual, miss_series(100, {0.16, 0.08, 0.04})}, {}};
 	const EffortByRank effort = curve.effort_for(0.92);
 	EXPECT_NEAR(effort.at(10), 50, 0.1);
 	EXPECT_NEAR(effort.at(std::sqrt(1000)), 100, 0.1);

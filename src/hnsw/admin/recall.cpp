@@ -16,7 +16,7 @@ extern "C" {
 #include "hnsw/admin/recall_curves.h"
 #include "hnsw/admin/recall_run.h"
 #include "hnsw/recall/aim.h"
-#include "hnsw/recall/schedule.h"
+#include "hnsw/recall/staleness.h"
 
 namespace vecext::hnsw {
 
@@ -102,7 +102,7 @@ VECEXT_FUNCTION(hnsw_measure)
 	if (!pg::object_ownercheck_relation(index))
 		aclcheck_error(ACLCHECK_NOT_OWNER, OBJECT_INDEX, get_rel_name(index));
 	const auto inspected = pages::open_inspected(index, AccessShareLock, hnsw::kMethod);
-	hnsw::measure_curves(inspected);
+	hnsw::measure_curves_by_hand(inspected);
 	close_inspected(inspected);
 	PG_RETURN_VOID();
 }

@@ -13,13 +13,14 @@
 
 extern "C" {
 #include "common/pg_prng.h"
+#include "storage/lmgr.h"
 #include "utils/timestamp.h"
 }
 
 #include "hnsw/admin/recall_run.h"
 #include "hnsw/copy/build.h"
 #include "hnsw/recall/aim.h"
-#include "hnsw/recall/schedule.h"
+#include "hnsw/recall/staleness.h"
 
 namespace vecext::hnsw {
 
@@ -31,18 +32,18 @@ constexpr uint32 kDeepQueries = 160;
 
 /* Sums over queries. A query adds at most 1 to each. */
 struct Misses {
-	double rows, nearest, poor;
+	double rows, nearest;
 
 	void add(const Misses &more, double weight)
 	{
-		*this = {rows + weight * more.rows, nearest + weight * more.nearest, poor + weight * more.poor};
+		*this = {rows + weight * more.rows, nearest + weight * more.nearest};
 	}
 };
 
 Misses misses_of(const pages::RecallHits &hits)
 {
 	const double rows = hits.wanted > 0 ? 1 - static_cast<double>(hits.found) / hits.wanted : 0;
-	return {rows, hits.has_nearest ? 0.0 : 1.0, rows >= 0.5 ? 1.0 : 0.0};
+	return {rows, hits.has_nearest ? 0.0 : 1.0};
 }
 
 struct OpenQuery {
@@ -66,16 +67,15 @@ void thin_out(std::span<OpenQuery> open, uint32 count, pg_prng_state *random)
 }
 
 struct SeriesOfRank {
-	MissSeries rows, nearest, poor;
+	MissSeries rows, nearest;
 };
 
-/* A sample without a miss does not prove that there is none, so half a row counts as missed. The rarer events lean
- * towards the factor of all rows. */
+/* A sample without a miss does not prove that there is none, so half a row counts as missed. Misses of the nearest
+ * row are rarer, and lean towards the factor of all rows. */
 Misses next_shares(const Misses &shares, const Misses &before, const Misses &now, uint32 k)
 {
 	const double half_row = 0.5 / k, factor = (now.rows + half_row) / (before.rows + half_row);
-	return {shares.rows * factor, shares.nearest * (now.nearest + factor) / (before.nearest + 1),
-			shares.poor * (now.poor + factor) / (before.poor + 1)};
+	return {shares.rows * factor, shares.nearest * (now.nearest + factor) / (before.nearest + 1)};
 }
 
 SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 queries, uint64 nodes)
@@ -83,9 +83,9 @@ SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 queries, uint64 
 	constexpr uint32 kEfOfAllQueries = 16000, kFewestQueries = 16, kMostEf = 6400, kLeastSteps = 3;
 	constexpr uint32 kEfBeyondGroups = 160;
 	constexpr uint64 kNodesPerEf = 8; /* beyond it, an exact search is faster */
-	constexpr double kFewMisses = 0.004, kWeightAmongGroups = 0.4;
+	constexpr double kFewMisses = 0.004;
 	const MissSeries empty = {static_cast<uint16>(k), {}};
-	SeriesOfRank series = {empty, empty, empty};
+	SeriesOfRank series = {empty, empty};
 	pg_prng_state random;
 	pg_prng_seed(&random, 1);
 	Misses shares = {};
@@ -93,7 +93,7 @@ SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 queries, uint64 
 	for (uint32 step = 0, count = 0; step < MissSeries::kMostSteps; step++) {
 		run.ef = empty.ef_of_step(step);
 		if (step == 0 || (run.hides_groups() && run.ef <= kEfBeyondGroups)) {
-			shares = {1, 1, 1};
+			shares = {1, 1};
 			for (count = 0; count < queries; count++)
 				open[count] = {count, shares};
 		} else if (const uint32 most = std::max(kEfOfAllQueries / run.ef, kFewestQueries); count > most) {
@@ -111,9 +111,6 @@ SeriesOfRank measure_rank(GraphRecallRun &run, uint32 k, uint32 queries, uint64 
 		shares = next_shares(shares, before, now, k);
 		series.rows.append(run.corrected(shares.rows, k));
 		series.nearest.append(run.corrected(shares.nearest, k));
-		/* A poor query has not come near the hole. Among groups any miss takes most rows, and the sample assumes the
-		 * worst, so it counts less. */
-		series.poor.append(shares.poor * (run.hides_groups() ? kWeightAmongGroups : 1));
 		const auto is_done = [](const OpenQuery &query) { return query.size() == 0; };
 		count = std::remove_if(open, open + count, is_done) - open;
 	}
@@ -126,14 +123,13 @@ RecallCurve measure_curve(GraphRecallRun &run, uint64 nodes)
 	const uint32 count = run.queries().size();
 	const SeriesOfRank usual = measure_rank(run, kMeasuredRanks[1], count, nodes);
 	const SeriesOfRank deep = measure_rank(run, kMeasuredRanks[2], std::min(count, kDeepQueries), nodes);
-	return {{usual.nearest, usual.rows, deep.rows}, usual.poor};
+	return {{usual.nearest, usual.rows, deep.rows}, {}};
 }
 
 /* A wide walk costs as much as comparing a query with some 100,000 rows. Without a screen, far fewer will do. */
 void find_truth(GraphRecallRun &run, Relation index, uint64 nodes)
 {
 	constexpr uint64 kNodesWithCopy = 250000, kNodesOnPages = 1000000, kNodesWithoutScreen = 50000;
-	pages::set_for_call("hnsw.use_copy", "on");
 	const bool has_copy = current_curve_kind(index) == kCopyCurve;
 	const uint64 fewest = has_copy ? kNodesWithCopy : run.can_screen() ? kNodesOnPages : kNodesWithoutScreen;
 	if (nodes >= static_cast<uint64>(TEST_SETTING("nodes_for_wide_walks", fewest)))
@@ -151,6 +147,56 @@ void store_curve(Relation index, CurveKind kind, const MeasuredCurve &measured)
 	});
 }
 
+enum class Curves : uint8 { kAll, kStale };
+
+/* The caller holds kMeasureLock. Returns what measure_curves() does. */
+bool measure_locked(const pages::InspectedIndex &inspected, Curves curves, void (*give_way)())
+{
+	/* From a third on, the curves would be stale at once. */
+	constexpr double kMostUncommitted = 0.25;
+	Relation index = inspected.index;
+	pages::set_for_call("hnsw.rescore", "auto");
+	pages::set_for_call("hnsw.oversampling", "1");
+	pages::set_for_call("hnsw.exact_search", "off");
+	pages::set_for_call("hnsw.target_recall", "0");
+	pages::set_for_call("hnsw.use_copy", "on");
+	const MetaPage meta = read_meta(index);
+	const auto is_wanted = [&](CurveKind kind) { return curves == Curves::kAll || is_curve_stale(index, meta, kind); };
+	if (!is_wanted(kPagesCurve) && !is_wanted(current_curve_kind(index)))
+		return true;
+	MeasuredCurve measured = {GetCurrentTimestamp(), estimated_nodes(index, meta), meta.recall.removed_nodes, {}};
+	const double uncommitted = share_of_uncommitted_nodes(inspected.heap, index);
+	if (give_way != nullptr && uncommitted > kMostUncommitted)
+		return false;
+	measured.nodes -= static_cast<uint64>(uncommitted * static_cast<double>(measured.nodes));
+
+	GraphRecallRun run(inspected, give_way);
+	run.sample_rows(run.can_screen() ? kQueries : kQueriesWithoutScreen, kMeasuredRanks[1]);
+	for (pages::RecallQuery &query : run.queries().first(std::min<size_t>(run.queries().size(), kDeepQueries)))
+		query.k = kMeasuredRanks[2];
+	const uint64 seen_nodes = std::min(measured.nodes, run.population());
+	/* Too much caution costs a small table at most an exact search. */
+	run.hide_sampled_rows(GraphRecallRun::FewGroups::kHideAll);
+	find_truth(run, index, seen_nodes);
+
+	if (is_wanted(kPagesCurve)) {
+		pages::set_for_call("hnsw.use_copy", "off");
+		measured.curve = measure_curve(run, seen_nodes);
+		store_curve(index, kPagesCurve, measured);
+		pages::set_for_call("hnsw.use_copy", "on");
+	}
+	bool is_finished = !is_curve_stale(index, read_meta(index), kPagesCurve);
+	if (const CurveKind kind = current_curve_kind(index); kind != kPagesCurve) {
+		measured.curve = measure_curve(run, seen_nodes);
+		if (current_curve_kind(index) == kind)
+			store_curve(index, kind, measured);
+		else
+			is_finished = false;
+	}
+	run.end();
+	return is_finished;
+}
+
 } /* namespace */
 
 CurveKind current_curve_kind(Relation index)
@@ -159,39 +205,27 @@ CurveKind current_curve_kind(Relation index)
 	return curve_kind_of(open_copy(index, *handle, true).way);
 }
 
+/* In the queue for the lock, a worker could not give way. */
 bool measure_curves(const pages::InspectedIndex &inspected, void (*give_way)())
 {
-	Relation index = inspected.index;
-	pages::set_for_call("hnsw.rescore", "auto");
-	pages::set_for_call("hnsw.oversampling", "1");
-	pages::set_for_call("hnsw.exact_search", "off");
-	pages::set_for_call("hnsw.target_recall", "0");
-	const MetaPage meta = read_meta(index);
-	MeasuredCurve measured = {GetCurrentTimestamp(), estimated_nodes(index, meta), meta.recall.removed_nodes, {}};
-
-	GraphRecallRun run(inspected, give_way);
-	run.sample_rows(run.can_screen() ? kQueries : kQueriesWithoutScreen, kMeasuredRanks[1]);
-	for (pages::RecallQuery &query : run.queries().first(std::min<size_t>(run.queries().size(), kDeepQueries)))
-		query.k = kMeasuredRanks[2];
-	measured.nodes = std::min(measured.nodes, run.population()); /* the curve says nothing of uncommitted rows */
-	/* Too much caution costs a small table at most an exact search. */
-	run.hide_sampled_rows(GraphRecallRun::FewGroups::kHideAll);
-	find_truth(run, index, measured.nodes);
-
-	pages::set_for_call("hnsw.use_copy", "off");
-	measured.curve = measure_curve(run, measured.nodes);
-	store_curve(index, kPagesCurve, measured);
-	pages::set_for_call("hnsw.use_copy", "on");
-	bool is_finished = !is_curve_stale(index, read_meta(index), kPagesCurve);
-	if (const CurveKind kind = current_curve_kind(index); kind != kPagesCurve) {
-		measured.curve = measure_curve(run, measured.nodes);
-		if (current_curve_kind(index) == kind)
-			store_curve(index, kind, measured);
-		else
-			is_finished = false;
+	constexpr long kNapMilliseconds = 100;
+	Assert(give_way != nullptr);
+	while (!ConditionalLockPage(inspected.index, kMeasureLock, ExclusiveLock)) {
+		give_way();
+		nap(kNapMilliseconds);
 	}
-	run.end();
+	const bool is_finished = measure_locked(inspected, Curves::kStale, give_way);
+	UnlockPage(inspected.index, kMeasureLock, ExclusiveLock);
 	return is_finished;
+}
+
+void measure_curves_by_hand(const pages::InspectedIndex &inspected)
+{
+	const bool is_first = ConditionalLockPage(inspected.index, kMeasureLock, ExclusiveLock);
+	if (!is_first)
+		LockPage(inspected.index, kMeasureLock, ExclusiveLock);
+	measure_locked(inspected, is_first ? Curves::kAll : Curves::kStale, nullptr);
+	UnlockPage(inspected.index, kMeasureLock, ExclusiveLock);
 }
 
 } /* namespace vecext::hnsw */

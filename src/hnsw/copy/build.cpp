@@ -137,7 +137,8 @@ bool may_have_copy(Relation index)
 
 uint64 estimated_nodes(Relation index, const MetaPage &meta)
 {
-	if (option_pending_limit(index, true) != 0)
+	/* ANALYZE counts all rows of the table for the index, even those that it leaves out. */
+	if (option_pending_limit(index, true) != 0 || meta.state.unindexed != 0)
 		return meta.state.node_count;
 	return Max(meta.state.node_count, static_cast<uint64>(Max(index->rd_rel->reltuples, 0)));
 }

@@ -17,7 +17,7 @@ bool can_have_copy(Relation index, const IndexFormat &format);
 /* Whether the system, vecext.copy_memory and the index's option allow one. */
 bool may_have_copy(Relation index);
 
-/* The nodes of level 0. The metapage does not count those that were inserted directly. */
+/* The nodes of level 0. The metapage lacks those that a library before 0.5.0 inserted directly. */
 uint64 estimated_nodes(Relation index, const MetaPage &meta);
 
 /* From so many rows on, the first search asks for a copy. */

@@ -5,6 +5,7 @@
  * Their block numbers are only names. Scans wait for none. On a standby they may take
  * kGraphLock if it is free, to refresh a packed copy.
  *
+ *   0. kMeasureLock  whoever measures the curves of recall; a worker only tests it
  *   1. kWorkerLock   the one background merge worker; nobody waits for it
  *   2. kVacuumLock   VACUUM; others only test it, by vacuum_goes_on()
  *   3. kGraphLock    exclusive: the one writer of the graph, which is a merge, a direct
@@ -34,7 +35,7 @@
 namespace vecext::hnsw {
 
 constexpr BlockNumber kGraphLock = pages::kWriterLock;
-constexpr BlockNumber kBulkMergeLock = 3, kProgressLock = 4;
+constexpr BlockNumber kBulkMergeLock = 3, kProgressLock = 4, kMeasureLock = 5;
 using pages::kVacuumLock;
 using pages::nap;
 using pages::vacuum_goes_on;

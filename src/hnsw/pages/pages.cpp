@@ -121,6 +121,12 @@ MetaPage read_meta(Relation index)
 	return meta;
 }
 
+void count_new_nodes(Relation index, uint64 nodes)
+{
+	if (nodes > 0)
+		change_meta(index, false, [&](MetaPage &meta) { meta.state.node_count += nodes; });
+}
+
 void note_unindexed(Relation index, uint32 kind)
 {
 	const uint32 doubt = kind << kDoubtShift;

@@ -70,7 +70,7 @@ struct IndexState {
 	BlockNumber free_nodes[2]; /* node and upper pages that have free slots */
 	BlockNumber pending_head, pending_tail;
 	uint64 pending_head_number; /* rows ever appended before the head page's first entry */
-	uint64 node_count;          /* live nodes, as build, merge and VACUUM count them */
+	uint64 node_count;          /* live nodes; before 0.5.0, direct inserts did not count */
 	uint64 deleted_count;       /* nodes that VACUUM marked and has not freed yet */
 	uint32 centre_version;      /* 0: the centre is the origin, and nodes have no codes yet */
 	ValueRef centre;            /* float[dims], when centre_version > 0 and edges or pending rows have codes */
@@ -114,6 +114,7 @@ struct RecallState {
 	uint64 version;
 	MeasuredCurve curves[kCurveKinds];
 
+	bool was_measured(CurveKind kind) const { return version == kCurvesVersion && curves[kind].time != 0; }
 	bool has_curve(CurveKind kind) const { return version == kCurvesVersion && !curves[kind].curve.is_empty(); }
 };
 static_assert(sizeof(RecallState) == 352);
@@ -306,6 +307,9 @@ template <class Edit> void change_meta(Relation index, bool building, Edit edit)
 	change.finish();
 	UnlockReleaseBuffer(buffer);
 }
+
+/* Adds to IndexState::node_count. The caller holds kGraphLock. */
+void count_new_nodes(Relation index, uint64 nodes);
 
 /* Notes in the metapage that the table has rows of a kind that is not indexed. */
 void note_unindexed(Relation index, uint32 kind);

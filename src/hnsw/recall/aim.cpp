@@ -9,6 +9,7 @@
 #include "hnsw/copy/build.h"
 #include "hnsw/pages/opclass.h"
 #include "hnsw/recall/schedule.h"
+#include "hnsw/recall/staleness.h"
 
 namespace vecext::hnsw {
 
@@ -24,12 +25,20 @@ float growth_since(Relation index, const MetaPage &meta, const MeasuredCurve &me
 	return std::sqrt(std::clamp(times, 1.0F, kMostTimes));
 }
 
-/* About what a million rows of hard data need. */
 EffortByRank effort_without_curve(double recall)
 {
-	constexpr double kEfTimesMisses = 8;
-	const auto ef = static_cast<float>(std::min<double>(kEfTimesMisses / (1 - recall), kMaxEfSearch));
+	const float ef = ef_for_hard_queries(recall);
 	return {{ef, ef, 2 * ef}};
+}
+
+/* It begins to rise where an index becomes due for a curve. `bench/run recall-pooled768` checks it. It holds for all
+ * ranks, because searches for many rows or under a filter are generous by themselves. */
+float default_ef_without_curve(uint64 nodes)
+{
+	constexpr float kEfOfSmallIndex = 40, kEfPerDecade = 60;
+	if (nodes <= kFewestNodesByDefault)
+		return 0;
+	return kEfOfSmallIndex + kEfPerDecade * std::log10(static_cast<float>(nodes) / kFewestNodesByDefault);
 }
 
 bool needs_exact_search(Relation index, const MetaPage &meta, CurveKind kind, double recall, uint32 rank)
@@ -61,21 +70,26 @@ const MeasuredCurve *curve_in_use(Relation index, const MetaPage &meta, CurveKin
 	return &own;
 }
 
+float ef_for_hard_queries(double recall)
+{
+	constexpr double kEfTimesMisses = 8;
+	return static_cast<float>(std::min<double>(kEfTimesMisses / (1 - recall), kMaxEfSearch));
+}
+
 EffortByRank effort_for_target(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target)
 {
-	constexpr float kMostPoorQueries = 0.008F;
+	/* A curve's ef errs by up to a third either way. So the default reaches its recall, at less than twice the cost. */
+	constexpr float kMarginOfDefault = 1.5F;
 	if (target.recall == 0 || target.recall == 1)
 		return {};
 	const MeasuredCurve *measured = curve_in_use(index, meta, kind);
 	if (measured == nullptr)
 		return target.is_explicit ? effort_without_curve(target.recall) : EffortByRank{};
-	const float growth = growth_since(index, meta, *measured);
-	EffortByRank effort = measured->curve.effort_for(target.recall).times(growth);
+	EffortByRank effort = measured->curve.effort_for(target.recall).times(growth_since(index, meta, *measured));
 	if (target.is_explicit)
 		return effort;
-	const float for_poor_queries = measured->curve.poor.ef_for(kMostPoorQueries) * growth;
 	for (float &ef : effort.ef)
-		ef = std::min<float>(std::max(ef, for_poor_queries), kMaxEfSearch);
+		ef = std::min<float>(ef * kMarginOfDefault, kMaxEfSearch);
 	return effort;
 }
 
@@ -94,7 +108,10 @@ RecallAim aim_of_search(Relation index, const MetaPage &meta, CurveKind kind, ui
 		!is_ivfflat(index))
 		aim.least_ef = wants.ef = kUsualRank;
 	aim.effort = effort_for_target(index, meta, kind, aim.target);
-	const auto ef = static_cast<uint32>(std::min<float>(std::ceil(aim.effort.at(rank)), kMostProbed));
+	const bool lacks_curve =
+		aim.target.recall > 0 && !aim.target.is_explicit && curve_in_use(index, meta, kind) == nullptr;
+	const float wanted = lacks_curve ? default_ef_without_curve(estimated_nodes(index, meta)) : aim.effort.at(rank);
+	const auto ef = static_cast<uint32>(std::min<float>(std::ceil(wanted), kMostProbed));
 	aim.least_ef = std::max(aim.least_ef, ef);
 	wants.ef = std::max(wants.ef, ef);
 	return aim;

@@ -25,6 +25,9 @@ RecallAim aim_of_search(Relation index, const MetaPage &meta, CurveKind kind, ui
 /* Only the last part of that. */
 EffortByRank effort_for_target(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target);
 
+/* The ef for queries that no curve describes: about what a million rows of hard data need. `recall` is below 1. */
+float ef_for_hard_queries(double recall);
+
 /* The mean recall of a search without a filter. NaN if the index has no curve, or rescoring is off. */
 double expected_recall(Relation index, const MetaPage &meta, CurveKind kind, const ScanWants &wants, uint32 k);
 

@@ -17,6 +17,7 @@ extern "C" {
 }
 
 #include "hnsw/copy/build.h"
+#include "hnsw/recall/staleness.h"
 #include "pages/merge_job.h"
 #include "pg/settings.h"
 #include "workers/worker.h"
@@ -73,19 +74,6 @@ void measure_at_commit(XactEvent event, void *)
 }
 
 } /* namespace */
-
-bool is_curve_stale(Relation index, const MetaPage &meta, CurveKind kind)
-{
-	if (!meta.recall.has_curve(kind))
-		return true;
-	const MeasuredCurve &measured = meta.recall.curves[kind];
-	const auto removed = static_cast<int64>(meta.recall.removed_nodes - measured.removed_nodes);
-	const auto grown = static_cast<int64>(estimated_nodes(index, meta) - measured.nodes);
-	/* Searches allow for growth, but nothing predicts what repairs do to a graph. */
-	constexpr int64 kNodesPerAdded = 2, kNodesPerRemoved = 8;
-	return std::max(kNodesPerRemoved * removed, kNodesPerAdded * (grown + removed)) >
-		   static_cast<int64>(measured.nodes);
-}
 
 bool is_due_without_search(Relation index)
 {

@@ -194,7 +194,7 @@ bool has_met_all_rows(IndexSearch *search, uint64 nodes)
 		return false;
 	if (state.entry_point == kNoNode)
 		return true;
-	/* Those counts lack direct inserts and merges that did not end, so only the pages can confirm it. If most of them
+	/* Those counts lack old direct inserts and merges that did not end, so only the pages can confirm it. If most of them
 	 * are empty, reading the table costs less. */
 	if (RelationGetNumberOfBlocks(reader.index) >
 		kFewPages + kPagesPerNode * nodes + RelationGetNumberOfBlocks(search->table->relation))

@@ -8,6 +8,7 @@
 
 #include "hnsw/copy/refresh.h"
 #include "hnsw/search/collect_rows.h"
+#include "hnsw/search/far_query.h"
 #include "hnsw/search/query_arena.h"
 #include "hnsw/search/result_pages.h"
 
@@ -76,10 +77,19 @@ bool CopyWalk::begin(IndexSearch *search)
 	search->way = GraphWay::kOtherSearch;
 	if (!query_.prepare(arena, graph, reader.handle->space, search->query.core.value, search->query.projection))
 		return false;
-	if (walk_.begin(arena, graph, &query_, {score_on_page, peek_on_page, this}, search->given.probe.hidden))
+	if (!walk_.begin(arena, graph, &query_, {score_on_page, peek_on_page, this}, search->given.probe.hidden)) {
+		search->way = blurred_ > kMostBlurred ? GraphWay::kTooCoarse : GraphWay::kChanged;
+		return false;
+	}
+	const ArenaVector<FoundRow> &rows = search->found.rows;
+	const uint32 known = rows.size();
+	if (!run_round(*open.copy, promised_ef(search->progress)))
+		return false;
+	/* The walk's margin holds more nodes for a far query. That is enough for the default recall. */
+	if (search->aim.target.recall > kDefaultRecall &&
+		raise_effort_for_far_query(search, {rows.begin() + known, rows.end()}))
 		return run_round(*open.copy, promised_ef(search->progress));
-	search->way = blurred_ > kMostBlurred ? GraphWay::kTooCoarse : GraphWay::kChanged;
-	return false;
+	return true;
 }
 
 bool CopyWalk::raise_rank(const candidates::Demand &demand)

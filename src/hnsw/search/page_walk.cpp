@@ -6,6 +6,7 @@
 #include "hnsw/pages/near_copies.h"
 #include "hnsw/search/collect_rows.h"
 #include "hnsw/search/descent.h"
+#include "hnsw/search/far_query.h"
 
 namespace vecext::hnsw {
 
@@ -13,6 +14,8 @@ namespace {
 
 /* The share by which their distances from a query differ. */
 constexpr float kWidthOfNearCopies = 0.002F;
+
+constexpr uint32 kUsualPlaces = 80; /* of a beam with the default ef */
 
 struct PageWalk {
 	IndexSearch *search;
@@ -95,7 +98,6 @@ bool prepare_for_tight_group(PageWalk &walk, std::span<const FoundRow> rows)
 	std::ranges::sort(dead);
 	const float distance = dead.size() < rank ? near->distance : std::min(near->distance, dead[rank - 1]);
 	/* A wide beam is judged as the default one would be. Otherwise it would span a few groups, and find less. */
-	constexpr float kUsualPlaces = 80;
 	const float last = search->layer.beam.threshold_of(static_cast<uint32>(kUsualPlaces * search->progress.growth));
 	const KeptNodes kept = {distance, last, error};
 	if (!is_tight_group(kept, search->query.core.estimator))
@@ -147,6 +149,16 @@ bool edge_codes_are_blind(const PageWalk &walk, std::span<FoundRow> rows)
 	return gap > 0 && walk.error > kMostErrorPerGap * gap;
 }
 
+/* From afar, the nodes of a beam are almost equally far. This test spares most other queries the reads of a closer look. */
+bool is_beam_flat(const Beam &beam)
+{
+	constexpr float kMostRise = 0.2F;
+	if (beam.size() == 0 || !beam.is_full())
+		return false;
+	const float near = beam.threshold_of(std::clamp<uint32>(beam.size() / 8, 1, kLeastRank));
+	return beam.threshold_of(std::min(beam.size(), kUsualPlaces)) - near < kMostRise * std::abs(near);
+}
+
 } /* namespace */
 
 void walk_pages(IndexSearch *search, const MetaPage &meta)
@@ -173,11 +185,15 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 		walk.screens = false;
 		search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, &walk);
 	};
+	const auto prepare_for_far_query = [&] {
+		return is_beam_flat(search->layer.beam) && raise_effort_for_far_query(search, found());
+	};
 	if (is_fine || has_only_fine_codes(*search->reader.handle, search->query.core)) {
-		if (prepare_for_tight_group(walk, found())) {
+		const bool is_tight = prepare_for_tight_group(walk, found());
+		if (is_tight)
 			progress.widening = kTightGroupWidening;
+		if (prepare_for_far_query() || is_tight)
 			repeat();
-		}
 		return;
 	}
 	/* A coded search that ends among near copies has measured no node outside them. */
@@ -190,11 +206,11 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 		const float last = search->layer.beam.threshold();
 		walk.tie_width = kWidthOfNearCopies * std::abs(last);
 		walk.outside = nearest_node_beyond(found(), last + 2 * walk.tie_width);
-		if (walk.outside == kNoNode)
-			return;
-		progress.widening = kTightGroupWidening;
-		repeat();
+		if (walk.outside != kNoNode)
+			progress.widening = kTightGroupWidening;
 	}
+	if (prepare_for_far_query() || walk.outside != kNoNode)
+		repeat();
 }
 
 void continue_on_pages(IndexSearch *search)

@@ -78,7 +78,7 @@ void insert_loaded(Relation index, GraphBuilder &loaded, uint32 step, uint64 row
 		rows_done += loaded.record(0, id).header().row_count;
 		pgstat_progress_update_param(PROGRESS_CREATEIDX_TUPLES_DONE, static_cast<int64>(rows_done));
 	}
-	change_meta(index, false, [&](MetaPage &meta) { meta.state.node_count += nodes; });
+	count_new_nodes(index, nodes);
 	MemoryContextSwitchTo(caller);
 	MemoryContextDelete(context);
 	MemoryContextDelete(row_context);

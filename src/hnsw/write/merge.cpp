@@ -39,13 +39,6 @@ constexpr uint64 kMostAwaited = 8;
 
 constexpr uint64 kRowsPerLookAtCopy = 256;
 
-void add_counts(Relation index, uint64 nodes)
-{
-	if (nodes == 0)
-		return;
-	change_meta(index, false, [&](MetaPage &meta) { meta.state.node_count += nodes; });
-}
-
 /* ---- what codes are relative to ---- */
 
 /* Pending values in full precision: a uniform sample of them, their (for cosine
@@ -179,7 +172,7 @@ void end_lookahead(const Merge &merge)
 uint64 renew_copy(Merge &merge)
 {
 	constexpr uint64 kNodesPerRow = 16;
-	add_counts(merge.index, std::exchange(merge.new_nodes, 0));
+	count_new_nodes(merge.index, std::exchange(merge.new_nodes, 0));
 	if (!want_copy_for_changes(merge.index, count_pending(merge.index)))
 		return kRowsPerLookAtCopy;
 	build_copy(merge.index, LOG);
@@ -240,7 +233,7 @@ uint64 merge_in_context(Relation index, const MergeLimits &limits, MemoryContext
 	while (merge->postponed && merge->page.next != InvalidBlockNumber && merge->page.header.first_number < end)
 		merge_page(*merge, merge->page.next);
 	end_lookahead(*merge);
-	add_counts(index, merge->new_nodes);
+	count_new_nodes(index, merge->new_nodes);
 	if (!limits.during_repair)
 		link_lost_nodes(*merge, end, limits.bulk == Bulk::kGivingWay);
 	return merge->merged;
