@@ -57,15 +57,15 @@ class Graph:
         self.queries = list(map(encode, queries))
         self.recalls = cache(self.recall_of_each_query)
 
-    def use(self, effort: Effort, k: int = 10) -> tuple[int | None, float]:
-        """Returns the index's ef_search, which is None for an exact search, and its expected recall."""
+    def use(self, effort: Effort, k: int = 10) -> tuple[int | None, float | None]:
+        """Returns the index's ef_search, which is None for an exact search, and its expected recall if it has a curve."""
         self.session.run(
             f"SET hnsw.use_copy = {self.name == 'copy'}; SET hnsw.ef_search = {effort.ef or 'DEFAULT'};"
             f"SET hnsw.target_recall = {effort.target or 'DEFAULT'}"
         )
         stats = self.session.value(f"SELECT to_json(s) FROM hnsw_recall_stats('nearest', {k}) s")
-        if not stats["graph"].endswith(self.name) or stats["expected_recall"] is None:
-            raise SystemExit(f"searches would not use a curve of the {self.name}: {stats}")
+        if not stats["graph"].endswith(self.name):
+            raise SystemExit(f"searches would not use the {self.name}: {stats}")
         return stats["ef_search"], stats["expected_recall"]
 
     def search(self, effort: Effort, shape: Shape, count: int) -> tuple[float, Ids]:
@@ -98,6 +98,8 @@ Goals = defaultdict[tuple[str, str], list[float]]  # all values of a measure, by
 def measure_target(graph: Graph, target: float | None, options: argparse.Namespace, goals: Goals) -> None:
     effort, wanted = Effort(target), target or DEFAULT_TARGET
     ef, expected = graph.use(effort)
+    if expected is None:
+        raise SystemExit(f"the {graph.name} got no curve")
     row = f"{graph.name}, {target or 'default'}, ef {ef or 'exact'}"
     say(row)
     record("vecext", f"{row}: recall expected", expected)
@@ -115,8 +117,16 @@ def measure_target(graph: Graph, target: float | None, options: argparse.Namespa
         record("vecext", f"{row}: CPU per query", own, "us")
         record("vecext", f"{row}: ef_search by hand", by_hand.ef or "exact")
         record("vecext", f"{row}: CPU : by hand", own / least)
-        if target:
-            goals["CPU : by hand, with a target", ""].append(own / least)
+        goals[f"CPU : by hand, {'with a target' if target else 'by default'}", ""].append(own / least)
+
+
+def measure_first_searches(graph: Graph) -> None:
+    """A reused index may have its curves already."""
+    ef, expected = graph.use(Effort())
+    if expected is None:
+        row = f"{graph.name}, default without a curve, ef {ef}"
+        say(row)
+        record("vecext", f"{row}: {PLAIN.name}", fmean(graph.recall_of_each_query(Effort(), PLAIN)))
 
 
 def measure_estimate(graph: Graph, goals: Goals) -> None:
@@ -127,16 +137,23 @@ def measure_estimate(graph: Graph, goals: Goals) -> None:
     goals["error of hnsw_recall", ""].append(abs(estimate - fmean(graph.recalls(Effort(), PLAIN))))
 
 
-def build(session: Postgres, base: Matrix, options: argparse.Namespace) -> None:
-    say("loading, building and measuring")
+def build(session: Postgres, base: Matrix, options: argparse.Namespace) -> float | None:
+    """Returns the CPU seconds, or None if the server has kept the index."""
+    if session.value("SELECT to_regclass('nearest')"):
+        return None
+    say("loading and building")
     session.load(base)
     building = session.build(options.index)
-    if "copy" in options.graphs:
-        session.run("SELECT hnsw_prewarm('nearest')")
-    measuring = session.cpu_seconds_of("SELECT hnsw_measure('nearest')")
     record("vecext", "build CPU", building, "s")
+    return building
+
+
+def measure_curves(session: Postgres, building: float | None) -> None:
+    say("measuring")
+    measuring = session.cpu_seconds_of("SELECT hnsw_measure('nearest')")
     record("vecext", "hnsw_measure CPU", measuring, "s")
-    record("vecext", "CPU, hnsw_measure : build", measuring / building)
+    if building:
+        record("vecext", "CPU, hnsw_measure : build", measuring / building)
 
 
 def true_rows(base: Matrix, queries: Matrix, shapes: Sequence[Shape]) -> dict[Shape, Ids]:
@@ -155,12 +172,17 @@ def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
     if len(base) < FEWEST_ROWS:
         raise SystemExit(f"recall-SET needs at least {FEWEST_ROWS} rows, but the set has {len(base)}")
     session = Postgres(options.metric, "SET max_parallel_maintenance_workers = 0; SET enable_seqscan = off")
-    build(session, base, options)
+    building = build(session, base, options)
+    if "copy" in options.graphs:
+        session.run("SELECT hnsw_prewarm('nearest')")
     shapes = [PLAIN, *(shape for part in options.parts for shape in FURTHER_SHAPES.get(part, ()))]
     truths = true_rows(base, queries, shapes)
     goals: Goals = defaultdict(list)
-    for name in options.graphs:
-        graph = Graph(name, session, queries, truths)
+    graphs = [Graph(name, session, queries, truths) for name in options.graphs]
+    for graph in graphs:
+        measure_first_searches(graph)
+    measure_curves(session, building)
+    for graph in graphs:
         for target in options.targets:
             measure_target(graph, target, options, goals)
         if "hnsw_recall" in options.parts:

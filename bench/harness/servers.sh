@@ -26,6 +26,16 @@ start_server() {
 	[ -z "$PGVECTOR_BIN" ] || start_peer_server
 }
 
+# In place of the usual server. Its files stay, and the next run opens them.
+start_kept_server() { # DIRECTORY
+	stop_servers
+	stage_extension
+	kept_server=$1
+	server_settings | xargs test/harness/server.sh start "$kept_server"
+	eval "$(test/harness/server.sh env "$kept_server")"
+	psql -qXc '' bench_vecext 2>/dev/null || psql -qXc "CREATE DATABASE bench_vecext" postgres
+}
+
 start_peer_server() {
 	local host
 	say "starting pgvector's server from $PGVECTOR_BIN"
@@ -59,6 +69,8 @@ start_chroot() {
 }
 
 stop_servers() {
+	[ -z "${kept_server:-}" ] || test/harness/server.sh stop "$kept_server"
+	kept_server=
 	[ -n "${server_runs:-}" ] || return 0
 	server_runs=
 	test/harness/server.sh remove "$server"

@@ -151,7 +151,7 @@ function print_points(    i, j, parts, line, rule) {
 		sub(/^ef /, "", parts[3])
 		line = "| " parts[1] (parts[2] == "" ? "" : ", " parts[2]) " | " parts[3] " |"
 		for (j = 1; j <= column_count; j++)
-			line = line " " (columns[j] ~ /^recall/ ? sprintf("%.4f", points[rows[i], columns[j]]) : pretty(points[rows[i], columns[j]])) " |"
+			line = line " " (columns[j] ~ /^recall/ && points[rows[i], columns[j]] != "" ? sprintf("%.4f", points[rows[i], columns[j]]) : pretty(points[rows[i], columns[j]])) " |"
 		print line
 	}
 }

@@ -70,10 +70,11 @@ scenario_build() {
 
 ## recall-SET        the default and hnsw.target_recall: recall, and CPU time beside the best ef_search
 ##                     VARIANTS="copy pages" TARGETS="default 0.9 0.95 0.99" ONLY="cpu limits filters hnsw_recall"
+##                     REUSE_INDEX=yes keeps the server's files in DATA, and builds the index only once
 ## recall-text384    the same on 50,000 real embeddings
 ## recall-pooled768  the same on 100,000 hard ones
 scenario_recall() {
-	start_server
+	if [ "$REUSE_INDEX" = yes ]; then start_kept_server "$(file_of "$ROWS" recall-server)"; else start_server; fi
 	measure_dense target_recall.py --index "$(index_options vecext)" --graphs "$VARIANTS" --targets "$TARGETS" --parts "$ONLY"
 }
 
