@@ -12,6 +12,7 @@ extern "C" {
 
 #include "hnsw/copy/build.h"
 #include "hnsw/pages/page_graph.h"
+#include "pages/inspect.h"
 #include "pg/read_ahead.h"
 
 namespace vecext::hnsw {
