@@ -16,6 +16,7 @@ extern "C" {
 #include "hnsw/write/merge.h"
 #include "hnsw/write/merge_helpers.h"
 #include "hnsw/write/pace.h"
+#include "hnsw/write/recentre.h"
 #include "pages/inspect.h"
 #include "vecext/quantizer.h"
 
@@ -74,8 +75,20 @@ bool build_for_a_while(Relation index)
 	return more;
 }
 
+bool recentre_for_a_while(Relation index)
+{
+	if (!needs_new_centre(index) || !pages::lock_writer_unless_vacuum(index))
+		return false;
+	pgstat_report_activity(STATE_RUNNING, "moving the centre of an hnsw index");
+	InvalidateCatalogSnapshot();
+	const bool more =
+		recentre_locked(index, TimestampTzPlusMilliseconds(GetCurrentTimestamp(), kMillisecondsPerTransaction));
+	UnlockPage(index, kGraphLock, ExclusiveLock);
+	return more;
+}
+
 /* Merges and builds take turns, unless the merge would use the copy. */
-bool work_for_a_while(Relation index)
+bool merge_or_build(Relation index)
 {
 	const bool builds_first = want_copy_for_changes(index, count_pending(index));
 	const CopyState copy = find_entry(index).state();
@@ -88,6 +101,21 @@ bool work_for_a_while(Relation index)
 	if (copy < CopyState::kWanted || copy == CopyState::kReady)
 		return merges;
 	return build_for_a_while(index) || merges;
+}
+
+/* A good centre makes merges cheaper, so a pass goes first. A load may never pause, so the worker does not look at the
+ * centre only at the end. */
+bool work_for_a_while(Relation index)
+{
+	constexpr int kMillisecondsBetweenLooks = 5000;
+	static TimestampTz looked_at;
+	if (read_meta(index).recentre.next_block != 0 && recentre_for_a_while(index))
+		return true;
+	const bool more = merge_or_build(index);
+	if (more && !TimestampDifferenceExceeds(looked_at, GetCurrentTimestamp(), kMillisecondsBetweenLooks))
+		return true;
+	looked_at = GetCurrentTimestamp();
+	return recentre_for_a_while(index) || more;
 }
 
 } /* namespace */
@@ -110,6 +138,7 @@ VECEXT_FUNCTION(hnsw_merge)
 		CHECK_FOR_INTERRUPTS();
 	} while (merged >= kRowsAtOnce);
 	dismiss_helpers();
+	recentre_if_needed(index);
 	report_waiting(index);
 	relation_close(index, RowExclusiveLock);
 	PG_RETURN_INT64(total);

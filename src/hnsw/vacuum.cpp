@@ -43,6 +43,7 @@ extern "C" {
 #include "hnsw/write/lost_nodes.h"
 #include "hnsw/pages/id_set.h"
 #include "hnsw/write/merge.h"
+#include "hnsw/write/recentre.h"
 #include "hnsw/pages/node_records.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
@@ -596,6 +597,7 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 	begin_phase(index, VacuumPhase::kMerge, 0);
 	LockPage(index, kVacuumLock, ExclusiveLock);
 	merge_pending(index, PG_UINT64_MAX);
+	recentre_if_needed(index);
 	UnlockPage(index, kVacuumLock, ExclusiveLock);
 	begin_phase(index, VacuumPhase::kRepair, 0);
 	review_graph(index, info->strategy);

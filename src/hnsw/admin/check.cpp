@@ -73,7 +73,7 @@ void load_handle(CheckRun *run)
 
 void follow_centre(CheckRun &run)
 {
-	if (run.handle->centre_version == 0 && read_meta(run.index).state.centre_version != 0)
+	if (run.handle->centre_version != read_meta(run.index).state.centre_version)
 		load_handle(&run);
 }
 

@@ -85,10 +85,14 @@ void collect_facts(CheckRun &run)
 		if (is_node_page(page))
 			collect_page(run, page, block);
 	}
-	const IndexState state = read_meta(run.index).state;
-	if (state.centre_version > 0) {
-		note_value(run, state.centre);
-		note_value(run, read_meta(run.index).codes.model);
+	const MetaPage meta = read_meta(run.index);
+	if (meta.state.centre_version > 0) {
+		note_value(run, meta.state.centre);
+		note_value(run, meta.codes.model);
+	}
+	if (meta.state.centre_version > 1) {
+		note_value(run, meta.recentre.former_centre);
+		note_value(run, meta.recentre.former_model);
 	}
 }
 

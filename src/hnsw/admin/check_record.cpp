@@ -112,6 +112,7 @@ void check_link(const RecordCheck &check, const char *name, uint32 id, int level
 		if (other.header().*back != check.id)
 			fault(check, "%s link leads to block %u slot %u, which does not lead back", name, block, slot);
 		else if (other.layout->inline_value() && check.run.handle->element() != ElementType::kSparse &&
+				 code_tag(other.header()) == code_tag(check.header) &&
 				 memcmp(other.value(), check.record.value(), other.layout->value_bytes) != 0)
 			fault(check, "%s link leads to block %u slot %u, which has another value", name, block, slot);
 	});
@@ -315,6 +316,13 @@ void check_node_code(const RecordCheck &check, const void *data)
 		return;
 	if (!run.coder.ready()) {
 		fault(check, "node has a code, but the index has no model of codes");
+		return;
+	}
+	if (code_tag(check.header) != code_tag_for(run.handle->centre_version)) {
+		const MetaPage meta = read_meta(run.index);
+		if (meta.recentre.next_block == 0 && meta.state.centre_version == run.handle->centre_version &&
+			check.header.state == NodeState::kLive)
+			fault(check, "the node's code is of a model that the index no longer has");
 		return;
 	}
 	run.coder.encode(data, run.node_code);

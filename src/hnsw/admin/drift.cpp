@@ -53,7 +53,7 @@ void DriftSample::init(const IndexHandle *handle, MemoryContext context)
 
 void DriftSample::add(const ConstNodeRecord &record)
 {
-	if (handle_ == nullptr)
+	if (handle_ == nullptr || code_tag(record.header()) != code_tag_for(handle_->centre_version))
 		return;
 	const uint32 place = choice_.next();
 	if (place >= kNodes)

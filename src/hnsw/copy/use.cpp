@@ -131,6 +131,10 @@ OpenCopy open_ready_copy(Relation index, const IndexHandle &handle)
 		drop_copy(copy->ref);
 		return {GraphWay::kNotBuilt, nullptr};
 	}
+	if (copy->header->centre_version < handle.centre_version) {
+		drop_copy(copy->ref); /* a standby has replayed a new centre */
+		return {GraphWay::kNotBuilt, nullptr};
+	}
 	if (copy->header->centre_version != handle.centre_version)
 		return {GraphWay::kChanged, nullptr};
 	if (!keep_up_with_replay(index, handle, *copy))

@@ -3,8 +3,7 @@
  * its records, the space that its codes are taken in.
  *
  * Cached in the relcache entry (rd_amcache: one chunk that goes with the entry)
- * and remade when the centre of the codes has changed, which happens only while
- * the graph is empty.
+ * and remade when the centre of the codes has changed.
  */
 #pragma once
 

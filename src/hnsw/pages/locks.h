@@ -25,8 +25,8 @@
  *
  * The locks of placement (pages/placed_files.h) are taken last.
  *
- * The spinlocks of the launcher (merge_launcher.cpp) and of the copies' directory (copy/directory.h)
- * belong to no index. No lock is taken under them.
+ * The scheduler's lock (workers/shared_state.h) and the spinlock of the copies' directory (copy/directory.h)
+ * belong to no index. No lock of an index is taken under them.
  */
 #pragma once
 

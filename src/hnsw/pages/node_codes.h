@@ -2,10 +2,9 @@
  * node_codes.h: the codes that nodes of a compact index are known by
  * (include/vecext/quantizer.h), and the model that they are made with.
  *
- * A model is trained once, before the first node is written: by the build on a
- * sample of the rows, or by the merge that begins a graph on the pending rows. It
- * lies on value pages like a value and never changes while the graph has nodes,
- * so a backend keeps those that it read last, by index file and version.
+ * A model is trained before the first node is written: by the build on a sample of the rows, or by the merge that
+ * begins a graph on the pending rows. Only write/recentre.h replaces it, under a new version. It lies on value pages
+ * like a value, and a backend keeps those that it read last, by index file and version.
  */
 #pragma once
 

@@ -6,6 +6,7 @@
 
 #include "hnsw/pages/page_graph.h"
 
+#include "hnsw/pages/node_codes.h"
 #include "hnsw/pages/value_pages.h"
 #include "pg/read_ahead.h"
 #include "vecext/hnsw/rounded_value.h"
@@ -19,6 +20,9 @@ void PageGraph::init(Relation index, const IndexHandle *handle, MemoryContext co
 	recent_ = pg::recent_buffers(index);
 	context_ = context;
 	hidden_ = {};
+	model_ = nullptr;
+	has_mixed_codes_ = false;
+	recoder_ = nullptr;
 	scratch_ = nullptr;
 	scratch_bytes_ = 0;
 	reads_ahead_ = false;
@@ -31,6 +35,43 @@ void PageGraph::init(Relation index, const IndexHandle *handle, MemoryContext co
 	}
 	if (chunk_bytes_ > kMaxChunkBytes)
 		chunk_bytes_ = 0;
+}
+
+const Quantizer *PageGraph::use_model(const MetaPage &meta)
+{
+	model_ = hold_quantizer(index_, meta, context_);
+	code_tag_ = code_tag_for(meta.state.centre_version);
+	has_mixed_codes_ = meta.recentre.next_block != 0;
+	recoder_ = nullptr;
+	return model_;
+}
+
+/* It reads values through a graph of its own, because the caller may still use the value that it read last. */
+struct PageGraph::Recoder {
+	PageGraph values;
+	NodeCoder coder;
+	uint8 *record;
+};
+
+ConstNodeRecord PageGraph::recoded(Buffer buffer, ConstNodeRecord record)
+{
+	if (handle_->format.exact_in_heap())
+		return record; /* such an index keeps its model, so the tag is damaged */
+	if (recoder_ == nullptr) {
+		recoder_ = static_cast<Recoder *>(MemoryContextAllocZero(context_, sizeof(Recoder)));
+		recoder_->values.init(index_, handle_, context_);
+		recoder_->coder.init(handle_->format, model_, context_);
+		recoder_->record = static_cast<uint8 *>(MemoryContextAlloc(context_, BLCKSZ));
+	}
+	const NodeRecord copy = {recoder_->record, record.layout};
+	memcpy(copy.bytes, record.bytes, record.layout->record_bytes);
+	LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
+	const void *value = recoder_->values.read_value({copy.header().value_block, copy.header().value_item}, nullptr);
+	if (value != nullptr)
+		recoder_->coder.encode(value, copy.value());
+	copy.header().spare = code_tag_;
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	return {value != nullptr ? copy.bytes : nullptr, record.layout};
 }
 
 Buffer PageGraph::read(BlockNumber block)

@@ -13,16 +13,35 @@
 
 #include "hnsw/pages/index_handle.h"
 
+extern "C" {
+#include "common/pg_prng.h"
+}
+
 #include "pg/injection.h"
 #include "pg/storage/recent_buffers.h"
 #include "vecext/hnsw/search.h"
+#include "vecext/quantizer.h"
 
 namespace vecext::hnsw {
+
+/* A place where a node may be, in an index of at least two blocks. */
+inline uint32 random_node(const IndexFormat &format, BlockNumber blocks, pg_prng_state *random)
+{
+	const auto block = static_cast<BlockNumber>(pg_prng_uint64_range(random, 1, blocks - 1));
+	const auto slot = static_cast<uint32>(pg_prng_uint64_range(random, 0, format.slots_per_page[0] - 1));
+	return node_id(format, block, slot);
+}
 
 class PageGraph {
 public:
 	/* Scratch memory for values stored apart comes from `context`. */
 	void init(Relation index, const IndexHandle *handle, MemoryContext context);
+
+	/* For a reader of node codes. It returns the model of `meta`, or null if there is none. Until the next init(),
+	 * visits give codes of that model, whichever model the pages have by then. */
+	const Quantizer *use_model(const MetaPage &meta);
+	const Quantizer *model() const { return model_; }
+	uint32 model_tag() const { return code_tag_; }
 
 	/* Until the next init(), these records seem to be free. */
 	void hide(std::span<const uint32> ids) { hidden_ = ids; }
@@ -51,7 +70,9 @@ public:
 			const Buffer buffer = read(block);
 			LockBuffer(buffer, BUFFER_LOCK_SHARE);
 			for (; i < count && block_of(handle_->format, ids[i]) == block; i++) {
-				const ConstNodeRecord record = locate(BufferGetPage(buffer), ids[i]);
+				ConstNodeRecord record = locate(BufferGetPage(buffer), ids[i]);
+				if (record.bytes != nullptr && unlikely(has_other_code(record.header())))
+					record = recoded(buffer, record);
 				if (record.bytes != nullptr)
 					f(ids[i], record);
 			}
@@ -63,7 +84,7 @@ public:
 	 * pages come from a disk it keeps all nodes, because only pins tell PostgreSQL which pages are in use. */
 	template <class F> uint32 screen(uint32 *ids, uint32 count, F is_far)
 	{
-		if (reads_ahead_)
+		if (reads_ahead_ || has_mixed_codes_)
 			return count;
 		UnpinnedCode codes[LayerSearch::kMaxSlots];
 		fetch_codes(ids, count, codes);
@@ -128,7 +149,15 @@ public:
 	/* The record of `id` on its locked page; bytes is null when there is none. */
 	ConstNodeRecord locate(const char *page, uint32 id) const;
 
+	bool has_other_code(const NodeHeader &header) const { return model_ != nullptr && code_tag(header) != code_tag_; }
+
 private:
+	struct Recoder;
+
+	/* A copy of the record with a code of our model, valid until the next one; none if the node's value is gone. The
+	 * buffer is unlocked meanwhile. */
+	ConstNodeRecord recoded(Buffer buffer, ConstNodeRecord record);
+
 	struct UnpinnedCode {
 		Buffer buffer;
 		BlockNumber block;
@@ -171,6 +200,11 @@ private:
 	float *unpacked_ = nullptr;
 	float rounding_error_ = 0;
 	uint32 chunk_bytes_ = 0; /* of a value, if each is one chunk; else 0 */
+
+	const Quantizer *model_ = nullptr;
+	uint32 code_tag_ = 0;
+	bool has_mixed_codes_ = false;
+	Recoder *recoder_ = nullptr; /* made when it is first needed */
 
 	static constexpr uint32 kAskedBlocks = 64;
 	bool reads_ahead_ = false;

@@ -119,11 +119,22 @@ struct RecallState {
 };
 static_assert(sizeof(RecallState) == 352);
 
+/* Set with the second centre, because a library before 0.5.0 would read every code by the latest model. */
+constexpr uint32 kFeatureRecentred = 8;
+
+/* See write/recentre.h. All zero until the index gets its second centre. */
+struct RecentreState {
+	BlockNumber next_block; /* records from here on may have codes of an earlier model; 0 if none has */
+	/* Those before the present ones. A reader may have read the metapage just before they were replaced. */
+	ValueRef former_centre, former_model;
+};
+
 struct MetaPage {
 	IndexFormat format;
 	IndexState state;
 	NodeCodeState codes; /* kFeatureCompact only */
 	RecallState recall;
+	RecentreState recentre;
 };
 
 /* First thing on a pending page. Entries follow at kPendingEntriesOffset. */
@@ -247,6 +258,17 @@ inline ItemPointerData tid_of(const RowId &row)
 inline bool row_killed(const NodeHeader &header, int i)
 {
 	return header.reserved >> i & 1;
+}
+/* NodeHeader::spare tells which model has made a compact record's code. Builds have left small numbers there, so the
+ * tag of a later model has the highest bit set. The first model's is 0. */
+constexpr uint32 kLaterModel = uint32{1} << 31;
+inline uint32 code_tag_for(uint32 centre_version)
+{
+	return centre_version > 1 ? kLaterModel | centre_version : 0;
+}
+inline uint32 code_tag(const NodeHeader &header)
+{
+	return header.spare >= kLaterModel ? header.spare : 0;
 }
 /* Orders rows and serves as a hash key. */
 inline uint64 row_key(const RowId &row)

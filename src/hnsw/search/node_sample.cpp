@@ -28,14 +28,6 @@ bool holds_rows(const NodeHeader &header)
 	return header.state == NodeState::kLive && header.level == 0 && header.row_count > 0;
 }
 
-/* A place where a node may be, in an index of at least two blocks. */
-uint32 random_node(const IndexFormat &format, BlockNumber blocks, pg_prng_state *random)
-{
-	const auto block = static_cast<BlockNumber>(pg_prng_uint64_range(random, 1, blocks - 1));
-	const auto slot = static_cast<uint32>(pg_prng_uint64_range(random, 0, format.slots_per_page[0] - 1));
-	return node_id(format, block, slot);
-}
-
 bool read_node(PageGraph &graph, uint32 id, NodeHeader *header)
 {
 	return graph.visit(id, [header](ConstNodeRecord record) { *header = record.header(); }) && holds_rows(*header);

@@ -51,9 +51,9 @@ void prepare_heap_query(const IndexReader &reader, PreparedQuery &query, Datum d
 	query.heap_distance.init(reader.handle->metric(), ElementType::kFloat32, query.heap_format.dims, kernels());
 }
 
-void prepare_codes(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta)
+void prepare_codes(IndexReader &reader, PreparedQuery &query, const MetaPage &meta)
 {
-	const Quantizer *quantizer = hold_quantizer(reader.index, meta, reader.context);
+	const Quantizer *quantizer = reader.graph.use_model(meta);
 	if (query.examples != nullptr) {
 		if (quantizer != nullptr)
 			prepare_example_codes(query.examples, reader.handle, quantizer);
@@ -148,7 +148,7 @@ void prepare_distances(const IndexReader &reader, PreparedQuery &query, Nullable
 		prepare_vector(reader, query, given.value, given.isnull);
 }
 
-void prepare_estimates(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta)
+void prepare_estimates(IndexReader &reader, PreparedQuery &query, const MetaPage &meta)
 {
 	if (query.examples == nullptr)
 		project_query(reader, query);
@@ -156,13 +156,13 @@ void prepare_estimates(const IndexReader &reader, PreparedQuery &query, const Me
 		prepare_node_codes(reader, query, meta); /* the copy serves no examples */
 }
 
-void prepare_node_codes(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta)
+void prepare_node_codes(IndexReader &reader, PreparedQuery &query, const MetaPage &meta)
 {
 	if (reader.handle->compact() && !query.core.by_codes())
 		prepare_codes(reader, query, meta);
 }
 
-uint32 current_entry_point(const IndexReader &reader, PreparedQuery &query)
+uint32 current_entry_point(IndexReader &reader, PreparedQuery &query)
 {
 	const MetaPage meta = read_meta(reader.index);
 	if (meta.state.entry_point != kNoNode)

@@ -39,15 +39,15 @@ RescoreFrom rescore_from(const IndexReader &reader);
 void prepare_distances(const IndexReader &reader, PreparedQuery &query, NullableDatum given);
 
 /* After prepare_distances(): readies the query for the copy, and for the codes of edges and pending rows. */
-void prepare_estimates(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta);
+void prepare_estimates(IndexReader &reader, PreparedQuery &query, const MetaPage &meta);
 
 /* After prepare_estimates(): readies the query for the codes of a compact index's nodes, unless it is. */
-void prepare_node_codes(const IndexReader &reader, PreparedQuery &query, const MetaPage &meta);
+void prepare_node_codes(IndexReader &reader, PreparedQuery &query, const MetaPage &meta);
 
 /* The entry point. Rows may be merged into a graph that was empty, and so without
  * codes, when the search was prepared: their codes are made ready here, so a compact
  * index's graph is entered only after this has given its entry point, or after the
  * search was prepared with a metapage that had one. */
-uint32 current_entry_point(const IndexReader &reader, PreparedQuery &query);
+uint32 current_entry_point(IndexReader &reader, PreparedQuery &query);
 
 } /* namespace vecext::hnsw */

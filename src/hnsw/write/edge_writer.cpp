@@ -15,13 +15,12 @@ namespace vecext::hnsw {
 void EdgeWriter::init(Relation index, const IndexHandle *handle, MemoryContext context)
 {
 	handle_ = handle;
-	const Quantizer *quantizer = handle->compact() ? hold_quantizer(index, read_meta(index), context) : nullptr;
-	search_.init(index, handle, quantizer, context);
+	search_.init(index, handle, read_meta(index), context);
 	const Arena arena = pg::context_arena(context);
 	to_node_ = arena.allocate<float>(LayerSearch::kMaxSlots);
 	to_new_ = arena.allocate<float>(LayerSearch::kMaxSlots);
 	if (handle->compact())
-		neighbour_coder_.init(handle->format, quantizer, context);
+		neighbour_coder_.init(handle->format, graph().model(), context);
 	if (!handle->coded())
 		return;
 	const uint32 padded = handle->space.padded;

@@ -167,6 +167,7 @@ uint8 *make_record(const Insertion &insertion, int level, uint32 below, const Va
 	header.norm = value.value.norm;
 	header.value_block = apart.block;
 	header.value_item = apart.item;
+	header.spare = insertion.writer.graph().model_tag();
 	if (level == 0) {
 		header.row_count = 1;
 		header.rows[0] = insertion.row;

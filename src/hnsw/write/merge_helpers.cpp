@@ -145,7 +145,7 @@ void search_for_turn(JobBoard &board, uint32 helper, uint64 turn, Relation index
 	const IndexHandle *handle = copy_handle(cached_handle(index, meta), context);
 	pg::refit_recent_buffers(index);
 	NeighbourSearch search = {};
-	search.init(index, handle, handle->compact() ? hold_quantizer(index, meta, context) : nullptr, context);
+	search.init(index, handle, meta, context);
 	search.count_deleted();
 	MemoryContextSwitchTo(AllocSetContextCreate(context, "hnsw merge helper row", ALLOCSET_DEFAULT_SIZES));
 	do_jobs(board, helper, turn, search);

@@ -11,7 +11,7 @@
 
 namespace vecext::hnsw {
 
-void NeighbourSearch::init(Relation index, const IndexHandle *handle, const Quantizer *quantizer, MemoryContext context)
+void NeighbourSearch::init(Relation index, const IndexHandle *handle, const MetaPage &meta, MemoryContext context)
 {
 	handle_ = handle;
 	/* The first block outlasts a reset, so most points need no malloc. */
@@ -25,7 +25,7 @@ void NeighbourSearch::init(Relation index, const IndexHandle *handle, const Quan
 	is_rough_ = false;
 	point_.query.distance = handle->distance();
 	if (handle->compact()) {
-		coder_.init(handle->format, quantizer, context);
+		coder_.init(handle->format, graph_.use_model(meta), context);
 		own_code_ = arena.allocate<uint8>(handle->format.value_bytes);
 		decoded_ = arena.allocate<uint8>(sizeof(float) * handle->format.dims);
 	}

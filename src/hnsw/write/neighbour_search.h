@@ -51,8 +51,8 @@ enum class Precision { kExact, kRough };
 
 class NeighbourSearch {
 public:
-	/* `handle` must outlive the search. `quantizer`: of a compact index, once it has one. */
-	void init(Relation index, const IndexHandle *handle, const Quantizer *quantizer, MemoryContext context);
+	/* `handle` must outlive the search. It is the handle of `meta`. */
+	void init(Relation index, const IndexHandle *handle, const MetaPage &meta, MemoryContext context);
 
 	/* Begins with another point: a value, or a node and its value. False when there is no
 	 * such node; *header is set if there is. No search can follow a rough begin_at(). */

@@ -1,0 +1,225 @@
+/*
+ * recentre.cpp: see recentre.h.
+ */
+#include "hnsw/write/recentre.h"
+
+extern "C" {
+#include "utils/memutils.h"
+#include "utils/timestamp.h"
+}
+
+#include "hnsw/copy/build.h"
+#include "hnsw/pages/node_codes.h"
+#include "hnsw/pages/node_records.h"
+#include "hnsw/pages/value_pages.h"
+#include "pages/merge_room.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+/* The share of the rows' squared distance from the centre that a new centre would save. At this one, estimates err
+ * 2.5 times as much as they need to. A centre that was learned from one usual row has 0.5, and does little harm. */
+constexpr double kMostDisplacement = 0.6;
+
+constexpr uint32 kRowsToJudge = 48, kRowsToLearn = 2048;
+constexpr uint64 kFewestNodes = 256; /* a search of fewer reads them all, whatever their codes are */
+
+/* Values of live nodes, drawn with replacement. */
+struct ValueSample {
+	uint32 count;
+	float *rows;         /* count x dims */
+	float *mean;         /* for cosine, of the rows' directions */
+	double displacement; /* as in quantizer_drift.h */
+};
+
+/* Leaves out few rows, unless most of the file is empty. The same state of an index gives the same sample. */
+ValueSample sample_values(Relation index, const MetaPage &meta, uint32 wanted)
+{
+	constexpr uint32 kTriesPerRow = 64;
+	const IndexFormat &format = meta.format;
+	const IndexHandle *handle = copy_handle(cached_handle(index, meta), CurrentMemoryContext);
+	PageGraph graph;
+	graph.init(index, handle, CurrentMemoryContext);
+	const Size dims = format.dims;
+	ValueSample sample = {0, static_cast<float *>(palloc(sizeof(float) * dims * wanted)),
+						  static_cast<float *>(palloc(sizeof(float) * dims)), 0};
+	auto *sum = static_cast<double *>(palloc0(sizeof(double) * dims));
+	auto *projection = static_cast<float *>(palloc(sizeof(float) * handle->space.padded));
+	auto *projected_sum = static_cast<double *>(palloc0(sizeof(double) * handle->space.padded));
+	double squares = 0;
+	const BlockNumber blocks = RelationGetNumberOfBlocks(index);
+	pg_prng_state random;
+	pg_prng_seed(&random, meta.state.node_count);
+	for (uint32 i = 0; i < wanted * kTriesPerRow && sample.count < wanted; i++) {
+		CHECK_FOR_INTERRUPTS();
+		NodeHeader header = {};
+		graph.visit(random_node(format, blocks, &random), [&](ConstNodeRecord record) { header = record.header(); });
+		const bool has_rows = header.state == NodeState::kLive && header.level == 0;
+		const void *value = has_rows ? graph.read_value({header.value_block, header.value_item}, nullptr) : nullptr;
+		if (value == nullptr)
+			continue;
+		float *row = sample.rows + dims * sample.count++;
+		memmove(row, widened(format, value, row), sizeof(float) * dims);
+		const double scale = handle->metric() == Metric::kCosine ? 1.0 / header.norm : 1.0;
+		for (Size d = 0; d < dims; d++)
+			sum[d] += row[d] * scale;
+		handle->space.project({value, header.norm}, projection); /* its offset from the centre, rotated */
+		for (uint32 d = 0; d < handle->space.padded; d++) {
+			projected_sum[d] += projection[d];
+			squares += static_cast<double>(projection[d]) * projection[d];
+		}
+	}
+	for (Size d = 0; d < dims; d++)
+		sample.mean[d] = static_cast<float>(sum[d] / Max(sample.count, 1));
+	for (uint32 d = 0; d < handle->space.padded && squares > 0; d++)
+		sample.displacement += projected_sum[d] * projected_sum[d] / (sample.count * squares);
+	return sample;
+}
+
+bool is_misplaced(const ValueSample &sample)
+{
+	return sample.count >= kRowsToJudge / 4 && sample.displacement > kMostDisplacement;
+}
+
+/* Other codes need many rows for their training, and an index without vectors cannot encode them again. */
+bool can_change_centre(Relation index, const MetaPage &meta)
+{
+	return meta.format.compact != 0 && meta.format.pending_bits != 0 && !meta.format.exact_in_heap() &&
+		   static_cast<QuantizerKind>(meta.codes.kind) == QuantizerKind::kRabitq && meta.state.centre_version > 0 &&
+		   estimated_nodes(index, meta) >= kFewestNodes;
+}
+
+/* The curves describe walks by the old codes, and the copy is made of offsets from the old centre. */
+void publish_centre(Relation index, const MetaPage &before, const ValueSample &sample)
+{
+	const ValueRef centre = write_centre(index, false, sample.mean, before.format.dims);
+	NodeCodeState codes = before.codes;
+	codes.model = write_model(index, false, before.format, codes, sample.rows, sample.count, 1, &codes.model_bytes);
+	drop_copy(find_entry(index));
+	change_meta(index, false, [&](MetaPage &meta) {
+		meta.format.feature_flags |= kFeatureRecentred;
+		meta.recentre = {kMetaBlock + 1, meta.state.centre, meta.codes.model};
+		meta.state.centre = centre;
+		meta.state.centre_version++;
+		meta.codes = codes;
+		for (MeasuredCurve &curve : meta.recall.curves)
+			curve = {};
+	});
+	if (before.state.centre_version > 1) {
+		free_value(index, before.recentre.former_centre);
+		free_value(index, before.recentre.former_model);
+	}
+	ereport(DEBUG1, (errmsg_internal("hnsw index \"%s\" gets a new centre for a displacement of %.2f",
+									 RelationGetRelationName(index), sample.displacement)));
+}
+
+/* Only the holder of kGraphLock changes records, so those that were listed are still there for the change. */
+void recode_page(PageGraph &graph, BlockNumber block, BufferAccessStrategy strategy)
+{
+	const IndexFormat &format = graph.handle().format;
+	uint32 ids[kMostSlotsOfPage], count = 0;
+	const Buffer buffer = ReadBufferExtended(graph.index(), MAIN_FORKNUM, block, RBM_NORMAL, strategy);
+	LockBuffer(buffer, BUFFER_LOCK_SHARE);
+	for (uint32 slot = 0; slot < Max(format.slots_per_page[0], format.slots_per_page[1]); slot++) {
+		const ConstNodeRecord record = graph.locate(BufferGetPage(buffer), node_id(format, block, slot));
+		if (record.bytes != nullptr && graph.has_other_code(record.header()))
+			ids[count++] = node_id(format, block, slot);
+	}
+	LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
+
+	uint8 codes[BLCKSZ];
+	uint32 coded = 0;
+	for (const uint32 id : std::span(ids, count))
+		graph.visit(id, [&](ConstNodeRecord record) {
+			memcpy(codes + Size{coded} * format.value_bytes, record.value(), format.value_bytes);
+			ids[coded++] = id;
+		});
+	if (coded > 0) {
+		const Buffer locked = lock_for_change(graph.index(), block);
+		PageChange change(graph.index(), false);
+		Page image = change.edit(locked);
+		for (uint32 i = 0; i < coded; i++) {
+			const NodeRecord record = record_in(image, locked, graph.locate(BufferGetPage(locked), ids[i]));
+			memcpy(record.value(), codes + Size{i} * format.value_bytes, format.value_bytes);
+			record.header().spare = graph.model_tag();
+		}
+		change.finish();
+		UnlockReleaseBuffer(locked);
+	}
+	ReleaseBuffer(buffer);
+}
+
+/* Records that are written meanwhile have the new model, so pages beyond the present end need no look. */
+bool recode_pages(Relation index, TimestampTz until)
+{
+	constexpr BlockNumber kBlocksPerStep = 64;
+	const MetaPage meta = read_meta(index);
+	PageGraph graph;
+	graph.init(index, copy_handle(cached_handle(index, meta), CurrentMemoryContext), CurrentMemoryContext);
+	graph.use_model(meta);
+	BufferAccessStrategy strategy = GetAccessStrategy(BAS_BULKWRITE);
+	const BlockNumber end = RelationGetNumberOfBlocks(index);
+	for (BlockNumber block = meta.recentre.next_block; block < end;) {
+		if (!pages::has_room_to_merge())
+			return false;
+		for (const BlockNumber step_end = Min(block + kBlocksPerStep, end); block < step_end; block++) {
+			pg::vacuum_delay();
+			recode_page(graph, block, strategy);
+		}
+		change_meta(index, false, [&](MetaPage &changed) { changed.recentre.next_block = block < end ? block : 0; });
+		PAUSE_POINT("recoded");
+		if (block < end && GetCurrentTimestamp() >= until)
+			return true;
+	}
+	return false;
+}
+
+template <class Work> bool in_own_memory(Work work)
+{
+	MemoryContext context = AllocSetContextCreate(CurrentMemoryContext, "hnsw centre", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(context);
+	const bool result = work();
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(context);
+	return result;
+}
+
+} /* namespace */
+
+bool needs_new_centre(Relation index)
+{
+	const MetaPage meta = read_meta(index);
+	if (meta.recentre.next_block != 0)
+		return true;
+	return can_change_centre(index, meta) &&
+		   in_own_memory([&] { return is_misplaced(sample_values(index, meta, kRowsToJudge)); });
+}
+
+/* The larger sample has the last word, so a small one that misleads costs no pass. */
+bool recentre_locked(Relation index, TimestampTz until)
+{
+	return in_own_memory([&] {
+		if (const MetaPage meta = read_meta(index); meta.recentre.next_block == 0) {
+			if (!can_change_centre(index, meta) || !pages::has_room_to_merge())
+				return false;
+			const uint32 rows = Min(kRowsToLearn, quantizer_training_rows(quantizer_options(meta.format, meta.codes)));
+			const ValueSample sample = sample_values(index, meta, rows);
+			if (!is_misplaced(sample))
+				return false;
+			publish_centre(index, meta, sample);
+		}
+		return recode_pages(index, until);
+	});
+}
+
+void recentre_if_needed(Relation index)
+{
+	if (!needs_new_centre(index))
+		return;
+	pages::lock_writer_after_vacuum(index, ExclusiveLock);
+	recentre_locked(index, DT_NOEND);
+	UnlockPage(index, kGraphLock, ExclusiveLock);
+}
+
+} /* namespace vecext::hnsw */
