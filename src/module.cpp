@@ -33,6 +33,7 @@ extern "C" {
 #include "hnsw/pages/pgvector_settings.h"
 #include "hnsw/recall/schedule.h"
 #include "inverted/access_method.h"
+#include "inverted/pages/language.h"
 #include "inverted/pages/options.h"
 #include "pages/index_references.h"
 #include "pages/merge_job.h"
@@ -221,6 +222,8 @@ void on_object_access(ObjectAccessType access, Oid catalog, Oid id, int column, 
 	}
 	if (access == OAT_POST_ALTER && !static_cast<const ObjectAccessPostAlter *>(argument)->is_internal)
 		hnsw::invalidate_plans_of_index(id);
+	if (access == OAT_POST_ALTER)
+		inverted::refuse_later_language(id);
 	if (access == OAT_POST_ALTER || access == OAT_DROP)
 		pages::note_changed_relation(id);
 }

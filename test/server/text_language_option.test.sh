@@ -70,6 +70,11 @@ for change in "REINDEX INDEX later" "REINDEX INDEX CONCURRENTLY later" "ALTER IN
 	sql "$change"
 	is "$(parameters later) $(finds docs title later)" "$english 1 0" "$change keeps the parameters"
 done
+for index in later plain; do
+	like "$(sql "ALTER INDEX $index SET (language = 'german')" 2>&1)" "cannot change the language of index \"$index\"" \
+		"the index $index cannot get another language"
+done
+ok "other options can change" sql "ALTER INDEX later SET (pending_limit = 5)"
 sql "CREATE TABLE twin (LIKE docs INCLUDING INDEXES); INSERT INTO twin TABLE docs"
 is "$(parameters twin_title_idx) $(finds twin title twin_title_idx)" "$english 1 0" "so does a table that is LIKE it"
 

@@ -9,10 +9,13 @@ extern "C" {
 #include "access/table.h"
 #include "access/xact.h"
 #include "catalog/indexing.h"
+#include "catalog/pg_class.h"
 #include "commands/defrem.h"
 #include "nodes/makefuncs.h"
 #include "utils/builtins.h"
+#include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
+#include "utils/snapmgr.h"
 #include "utils/syscache.h"
 }
 
@@ -71,6 +74,31 @@ void check_takes_language(Relation index)
 							   format_type_be(TupleDescAttr(RelationGetDescr(index), 0)->atttypid))));
 }
 
+/* The caches do not yet show what the current command has changed. */
+List *newest_options(Oid relation)
+{
+	ScanKeyData key;
+	ScanKeyInit(&key, Anum_pg_class_oid, BTEqualStrategyNumber, F_OIDEQ, ObjectIdGetDatum(relation));
+	Relation classes = table_open(RelationRelationId, AccessShareLock);
+	SysScanDesc scan = systable_beginscan(classes, ClassOidIndexId, true, SnapshotSelf, 1, &key);
+	HeapTuple row = systable_getnext(scan);
+	bool is_null = true;
+	const Datum options =
+		row != nullptr ? pg::column_of_row(row, Anum_pg_class_reloptions, RelationGetDescr(classes), &is_null) : 0;
+	List *list = is_null ? NIL : untransformRelOptions(options);
+	systable_endscan(scan);
+	table_close(classes, AccessShareLock);
+	return list;
+}
+
+bool is_inverted(Oid id)
+{
+	Relation index = index_open(id, NoLock);
+	const bool has_our_options = index->rd_indam->amoptions == inverted_parse_options;
+	index_close(index, NoLock);
+	return has_our_options;
+}
+
 } /* namespace */
 
 void check_language(const char *spelling)
@@ -100,6 +128,18 @@ void expand_language(Relation index)
 	CommandCounterIncrement();
 	/* An invalidation does not renew these in an open index. No other session has seen this one. */
 	index->rd_opcoptions = nullptr;
+}
+
+void refuse_later_language(Oid id)
+{
+	if (get_rel_relkind(id) != RELKIND_INDEX)
+		return;
+	ListCell *cell = nullptr;
+	foreach (cell, newest_options(id))
+		if (strcmp(lfirst_node(DefElem, cell)->defname, kLanguageOption) == 0 && is_inverted(id))
+			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+							errmsg("cannot change the language of index \"%s\"", get_rel_name(id)),
+							errhint("Create another index with that language, and drop this one.")));
 }
 
 } /* namespace vecext::inverted */

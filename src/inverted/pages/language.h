@@ -23,4 +23,7 @@ void check_language(const char *spelling);
  * counter. Raises an error if the option does not suit the index. */
 void expand_language(Relation index);
 
+/* Call it for each relation that a command has altered. Raises an error if an inverted index got the option. */
+void refuse_later_language(Oid id);
+
 } /* namespace vecext::inverted */
