@@ -18,8 +18,9 @@ embed_texts() {
 # that do the same.
 seeds="5 50 88 101 242 514" long=()
 # Version 0.4.0 fails each of these: 45 by the size of its file, 64 by autovacuum without temporary space, 76 by an
-# insert that merges the whole backlog and by inverted_recall, and 152 by removed versions of rows.
-seeds+=" inverted:45 inverted:64 inverted:76 inverted:152"
+# insert that merges the whole backlog and by inverted_recall, 152 by removed versions of rows, and 126 by the centre
+# of deleted test rows.
+seeds+=" inverted:45 inverted:64 inverted:76 inverted:152 hnsw:126"
 if in_long_run "fresh lives, with large tables, real embeddings and targets of recall"; then
 	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)
 	for seed in $(seq "${SEED:-1}" $((${SEED:-1} + $(scaled 2) - 1))); do seeds+=" hnsw:$seed inverted:$seed"; done

@@ -54,10 +54,7 @@ bool measure_if_stale(const pages::InspectedIndex &inspected)
 		STATE_RUNNING, psprintf("measuring the recall of hnsw index \"%s\"", RelationGetRelationName(inspected.index)));
 	finish_copy_first(inspected.index);
 	PushActiveSnapshot(GetTransactionSnapshot());
-	const bool is_due =
-		is_curve_stale(inspected.index, read_meta(inspected.index), kPagesCurve) ||
-		is_curve_stale(inspected.index, read_meta(inspected.index), current_curve_kind(inspected.index));
-	const bool is_finished = is_due && measure_curves(inspected, give_way_if_asked);
+	const bool is_finished = measure_curves(inspected, give_way_if_asked);
 	PopActiveSnapshot();
 	return is_finished;
 }

@@ -11,9 +11,6 @@ namespace vecext::hnsw {
 /* Smaller indexes are measured only by hand. */
 constexpr uint64 kFewestNodesForTarget = 1000, kFewestNodesByDefault = 10000;
 
-/* Whether the curve is missing, or too many nodes have come or gone since it was measured. */
-bool is_curve_stale(Relation index, const MetaPage &meta, CurveKind kind);
-
 /* Each asks for the job if a curve is due. A build asks when its transaction commits. */
 void measure_for_search(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target);
 void measure_after_build(Relation index);
