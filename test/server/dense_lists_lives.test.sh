@@ -36,6 +36,12 @@ for index in "v vector_ip_ops|v <#>" "(v::halfvec(128)) halfvec_cosine_ops|v::ha
 	as_new "a new model, by ${index#*|}" 2 "${index#*|}"
 done
 
+# Opposite rows have their mean at the origin, so only their length tells that the model has changed.
+both_signs() { echo "SELECT id * sign, v * array_fill($1 * sign, '{128}')::vector FROM embedded(1, 1, $2), unnest('{1,-1}'::int[]) sign"; }
+model_table "$(both_signs 1 300)" "v vector_ip_ops"
+must -c "DELETE FROM items" -c "INSERT INTO items $(both_signs 20 2000)" "VACUUM items"
+as_new "rows have become longer, by inner product" 1 "v <#>"
+
 model_table "$(rows_of 1 600)" "v vector_l2_ops" 2000
 must "INSERT INTO items $(rows_of 2 5000 601)"
 eventually "inverted_pending_rows('items_v') < 2000"

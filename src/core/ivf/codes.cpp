@@ -59,6 +59,17 @@ float typical_length(const std::vector<float> &rows, size_t dimensions)
 	return squares.empty() ? 1 : std::sqrt(median_of(squares));
 }
 
+/* A query by inner product is scaled to the length that the centre knows. One that is much shorter than the rows gets
+ * poor estimates, but a longer one does not. Twice the length counts as much as a misfit of 1.4. */
+double misfit_of_length(Metric metric, std::span<const float> rows, size_t dimensions, float known_length)
+{
+	if (metric != Metric::kInnerProduct || rows.size() < kFewestRowsToJudge * dimensions)
+		return 1;
+	const std::vector<float> usual = usual_rows(rows, dimensions);
+	const bool has_length = std::ranges::any_of(usual, [](float value) { return value != 0; });
+	return has_length ? std::sqrt(typical_length(usual, dimensions) / double{known_length}) : 1;
+}
+
 } /* namespace */
 
 RowKind kind_of_row(Metric metric, std::span<const float> values) noexcept
@@ -151,8 +162,9 @@ bool Coder::is_valid_code(const uint8_t *code) const noexcept
 Result<double> Coder::misfit(std::span<const float> rows) const noexcept
 {
 	try {
-		return misfit_of(prepared_rows(metric_, dimensions(), rows), {quantizer_.state->centre(), dimensions()},
-						 least_square_of(row_length_));
+		return std::max(misfit_of(prepared_rows(metric_, dimensions(), rows),
+								  {quantizer_.state->centre(), dimensions()}, least_square_of(row_length_)),
+						misfit_of_length(metric_, rows, dimensions(), row_length_));
 	} catch (const std::bad_alloc &) {
 		return Status::error(ErrorKind::kOutOfMemory, "out of memory");
 	}
@@ -165,7 +177,9 @@ Result<double> Coder::misfit_of_codes(std::span<const uint8_t> codes) const noex
 		std::vector<float> points(count * padded());
 		for (size_t i = 0; i < count; i++)
 			widen(&codes[i * code_bytes()], &points[i * padded()]);
-		return misfit_of(points, std::vector<float>(padded()), least_square_of(row_length_));
+		/* The points are offsets from the centre. They are about as long as rows that have outgrown it. */
+		return std::max(misfit_of(points, std::vector<float>(padded()), least_square_of(row_length_)),
+						misfit_of_length(metric_, points, padded(), row_length_));
 	} catch (const std::bad_alloc &) {
 		return Status::error(ErrorKind::kOutOfMemory, "out of memory");
 	}

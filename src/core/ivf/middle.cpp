@@ -67,11 +67,10 @@ std::vector<float> usual_rows(std::span<const float> rows, size_t dimensions)
  * where the rows fall into two distant groups. */
 double misfit_of(std::span<const float> rows, std::span<const float> centre, double least_square)
 {
-	constexpr size_t kFewestRows = 8;
 	constexpr double kStandardErrors = 3;
 	const size_t dimensions = centre.size();
 	const std::vector<const float *> distinct = distinct_rows(rows, dimensions);
-	if (distinct.size() < kFewestRows)
+	if (distinct.size() < kFewestRowsToJudge)
 		return 1;
 	const std::vector<const float *> usual = without_outliers(distinct, dimensions);
 	std::vector<float> middle(dimensions);

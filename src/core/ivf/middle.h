@@ -6,6 +6,8 @@
 
 namespace vecext::ivf {
 
+constexpr size_t kFewestRowsToJudge = 8;
+
 /* The rows whose mean is the middle, in their order. Copies count once, and outliers not at all. */
 std::vector<float> usual_rows(std::span<const float> rows, size_t dimensions);
 

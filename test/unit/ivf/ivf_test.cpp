@@ -145,6 +145,22 @@ TEST(Ivf, TellsWhetherItsCentreFits)
 	expect_fit("most rows are one placeholder");
 }
 
+TEST(Ivf, TellsWhenRowsHaveOutgrownItsLength)
+{
+	std::vector<Values> rows = draw_vectors(456, 64, 50, 1);
+	for (size_t i = 0; i + 1 < rows.size(); i += 2) /* so that they have no common direction */
+		std::ranges::transform(rows[i], rows[i + 1].begin(), [](float value) { return -value; });
+	const DenseRows index(Metric::kInnerProduct, rows);
+	for (const float factor : {0.1F, 1.0F, 3.0F, 127.0F}) {
+		std::vector<Values> sample(rows.end() - 256, rows.end());
+		for (Values &row : sample)
+			std::ranges::transform(row, row.begin(), [=](float value) { return value * factor; });
+		const auto [by_rows, by_codes] = misfits_of(index.coder(), sample);
+		EXPECT_EQ(by_rows > 1.4, factor > 2) << factor;
+		EXPECT_EQ(by_codes > 1.4, factor > 2) << factor;
+	}
+}
+
 TEST(Ivf, SearchesSeveralSegmentsAndTheirMerge)
 {
 	std::vector<Values> rows = draw_vectors(5000, 96, 30, 1);
