@@ -73,6 +73,16 @@ sql "ALTER INDEX items_v RESET (pending_limit)"
 insert 1501 4200
 eventually 5 version "a worker does it unasked"
 
+# Whatever the rows are, a centre that was learned from them must fit them.
+for class in cosine l2 ip; do
+	for word in a b c; do
+		sql "CREATE TABLE same AS SELECT (SELECT hash_embed('n/a $word', 768))::vector(768) AS v FROM generate_series(1, 2100);
+			CREATE INDEX same_v ON same USING hnsw (v vector_${class}_ops) WITH (m = 4, ef_construction = 8)"
+		sql -c "SELECT hnsw_merge('same_v')" "SELECT centre_version FROM hnsw_stats('same_v'); DROP TABLE same" | tail -n 1
+	done
+done >"$tap_work/versions"
+is "$(sort -u "$tap_work/versions")" 1 "equal rows keep their centre"
+
 # ---- in the middle of the pass ----
 
 test_rows_first rounded 256

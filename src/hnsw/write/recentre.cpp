@@ -37,6 +37,8 @@ struct ValueSample {
 ValueSample sample_values(Relation index, const MetaPage &meta, uint32 wanted)
 {
 	constexpr uint32 kTriesPerRow = 64;
+	/* Of a row's squared length. Equal rows differ from their own mean by its rounding, and no centre would end that. */
+	constexpr double kRoundingShare = 1e-9;
 	const IndexFormat &format = meta.format;
 	const IndexHandle *handle = copy_handle(cached_handle(index, meta), CurrentMemoryContext);
 	PageGraph graph;
@@ -64,6 +66,7 @@ ValueSample sample_values(Relation index, const MetaPage &meta, uint32 wanted)
 		const double scale = handle->metric() == Metric::kCosine ? 1.0 / header.norm : 1.0;
 		for (Size d = 0; d < dims; d++)
 			sum[d] += row[d] * scale;
+		squares += kRoundingShare * kernels().norm_squared_f32(row, dims) * scale * scale;
 		handle->space.project({value, header.norm}, projection); /* its offset from the centre, rotated */
 		for (uint32 d = 0; d < handle->space.padded; d++) {
 			projected_sum[d] += projection[d];
