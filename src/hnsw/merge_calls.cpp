@@ -118,9 +118,14 @@ bool work_for_a_while(Relation index)
 	return recentre_for_a_while(index) || more;
 }
 
+workers::TurnEnd merge_in_background(Relation index)
+{
+	return work_for_a_while(index) ? workers::TurnEnd::kMore : workers::TurnEnd::kDone;
+}
+
 } /* namespace */
 
-const pages::IndexMethod kMethod = {"hnsw", hnsw_build, work_for_a_while};
+const pages::IndexMethod kMethod = {"hnsw", hnsw_build, merge_in_background};
 
 } /* namespace vecext::hnsw */
 

@@ -37,6 +37,6 @@ pages::PlacedBlocks list_placed_blocks(Relation index);
 bool is_placed_page(Page page, uint64 filter);
 
 /* merge_calls.cpp */
-bool merge_in_background(Relation index);
+workers::TurnEnd merge_in_background(Relation index);
 
 } /* namespace vecext::inverted */

@@ -53,10 +53,12 @@ bool is_flush_due(Relation index)
 
 } /* namespace */
 
-bool merge_in_background(Relation index)
+workers::TurnEnd merge_in_background(Relation index)
 {
-	if (!try_to_lock_table(index) || !pages::lock_writer_unless_vacuum(index))
-		return false;
+	if (!try_to_lock_table(index))
+		return workers::TurnEnd::kBusy;
+	if (!pages::lock_writer_unless_vacuum(index))
+		return workers::TurnEnd::kDone;
 	pgstat_report_activity(STATE_RUNNING, "merging pending rows of an inverted index");
 	const MergeRules rules = {.report_level = LOG, .on_progress = give_way};
 	const uint64 merged_before = read_meta(index).merged_rows;
@@ -68,7 +70,8 @@ bool merge_in_background(Relation index)
 	compact_segments(index, CompactionGoal::kKeepPace, rules);
 	const bool lacks_room = was_due && read_meta(index).merged_rows == merged_before;
 	UnlockPage(index, pages::kWriterLock, ExclusiveLock);
-	return !lacks_room && is_flush_due(index) && pages::has_room_to_merge();
+	const bool more = !lacks_room && is_flush_due(index) && pages::has_room_to_merge();
+	return more ? workers::TurnEnd::kMore : workers::TurnEnd::kDone;
 }
 
 } /* namespace vecext::inverted */

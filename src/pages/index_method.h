@@ -9,6 +9,8 @@ extern "C" {
 #include "access/amapi.h"
 }
 
+#include "workers/job.h"
+
 namespace vecext::pages {
 
 /* The part of an index that the option `placement` loads. */
@@ -23,9 +25,8 @@ struct PlacedBlocks {
 struct IndexMethod {
 	const char *name;       /* follows "an" in messages */
 	ambuild_function build; /* identifies its indexes, whatever the catalog calls the method */
-	/* One transaction of the worker, which holds kWorkerLock. It does nothing unless a merge is due. True
-	 * when there is more to do. */
-	bool (*merge_in_background)(Relation index);
+	/* One turn of the worker, which holds kWorkerLock. It does nothing unless a merge is due. */
+	workers::TurnEnd (*merge_in_background)(Relation index);
 	/* Both are null if all pages are placed. The first allocates in the current context. The second looks at a page
 	 * without a lock, so its answer is a hint. */
 	PlacedBlocks (*placed_blocks)(Relation index) = nullptr;

@@ -35,12 +35,9 @@ workers::TurnEnd take_turn_of_merge(const workers::Job &job)
 		return workers::TurnEnd::kBusy;
 	workers::TurnEnd end = workers::TurnEnd::kDone;
 	Relation index = try_relation_open(job.index, NoLock);
-	if (const IndexMethod *method = method_to_merge(index)) {
-		if (!ConditionalLockPage(index, kWorkerLock, ExclusiveLock))
-			end = workers::TurnEnd::kBusy;
-		else if (method->merge_in_background(index))
-			end = workers::TurnEnd::kMore;
-	}
+	if (const IndexMethod *method = method_to_merge(index))
+		end = ConditionalLockPage(index, kWorkerLock, ExclusiveLock) ? method->merge_in_background(index)
+																	 : workers::TurnEnd::kBusy;
 	if (index != nullptr)
 		relation_close(index, NoLock);
 	return end;

@@ -50,7 +50,7 @@ kept_budget() { # SERVER SLOTS
 	at_least "$most" 2 "$1: the watch has seen its workers"
 }
 
-# Each partition has an hnsw index. Those of `words` have inverted ones.
+# Each partition has an hnsw index, and the table `listed` has lists.
 create_tables() {
 	createdb "$1"
 	psql -Xq -v ON_ERROR_STOP=1 -d "$1" >/dev/null <<-SQL || bail_out "no tables in $1"
@@ -60,16 +60,17 @@ create_tables() {
 		CREATE TABLE items (part int, v vector(32)) PARTITION BY LIST (part);
 		SELECT format('CREATE TABLE items_%s PARTITION OF items FOR VALUES IN (%1\$s)', i) FROM generate_series(1, $2) i \\gexec
 		CREATE INDEX ON items USING hnsw (v vector_l2_ops) WITH (pending_limit = 16, ef_construction = 32, copy = keep);
-		CREATE TABLE words (s sparsevec(32));
-		CREATE INDEX words_s ON words USING inverted (s) WITH (pending_limit = 16);
+		CREATE TABLE listed (v vector(32));
+		CREATE INDEX listed_v ON listed USING inverted (v vector_l2_ops) WITH (pending_limit = 16);
 		CREATE VIEW graphs AS SELECT indexrelid::regclass AS index FROM pg_index
 			WHERE indrelid IN (SELECT inhrelid FROM pg_inherits WHERE inhparent = 'items'::regclass) OFFSET 0;
 	SQL
 }
-# insert DATABASE FIRST LAST ROWS: so many rows for each of these partitions.
+# insert DATABASE FIRST LAST ROWS [STATEMENT]: so many rows for each of these partitions. The statement runs before the
+# commit, while `listed` is locked.
 insert() {
 	sql -d "$1" "INSERT INTO items SELECT part, any_vector() FROM generate_series($2, $3) part, generate_series(1, $4);
-		INSERT INTO words SELECT any_vector()::sparsevec FROM generate_series(1, $4)"
+		${5:+LOCK TABLE listed;} INSERT INTO listed SELECT any_vector() FROM generate_series(1, 70); ${5:-}" >/dev/null
 }
 search() { # DATABASE
 	sql -d "$1" "SET enable_sort = off; DO \$\$ DECLARE part regclass; BEGIN
@@ -78,7 +79,7 @@ search() { # DATABASE
 		END LOOP; END \$\$"
 }
 unmerged() {
-	in_each "SELECT count(*) + (SELECT (pending_rows >= 16)::int FROM inverted_stats('words_s'))
+	in_each "SELECT count(*) + (SELECT (pending_rows >= 16)::int FROM inverted_stats('listed_v'))
 		FROM graphs WHERE hnsw_pending_rows(index) >= 16"
 }
 without_copy() { in_each "SELECT count(*) FROM graphs, hnsw_copy_stats(index) WHERE state IS DISTINCT FROM 'ready'"; }
@@ -111,6 +112,8 @@ watch_slots main
 for database in "${databases[@]}"; do create_tables "$database" $indexes; done
 for database in "${databases[@]}"; do insert "$database" 1 $indexes 40; done
 arrives 0 "300 indexes in three databases are merged" unmerged
+insert one 1 1 20 "SELECT pg_sleep(1)"
+arrives 0 "a job that meets a lock is tried again" unmerged
 for database in "${databases[@]}"; do search "$database"; done
 arrives 0 "one search of each gets it a copy" without_copy
 for database in "${databases[@]}"; do
