@@ -6,7 +6,7 @@ SET jit = off;
 CREATE TABLE places (id int, spread int, along int, v vector(32));
 INSERT INTO places SELECT i, (i * 7919) % 4000, i, (SELECT array_agg((sin(i * j) + (i + j * 0) / 500.0)::real)::vector FROM generate_series(1, 32) j)
 	FROM generate_series(1, 4000) i;
-CREATE INDEX places_v ON places USING hnsw (v vector_l2_ops) WITH (layout = inline);
+CREATE INDEX places_v ON places USING hnsw (v vector_l2_ops);
 CREATE INDEX places_spread ON places (spread);
 CREATE INDEX places_along ON places (along);
 ANALYZE places;
@@ -108,7 +108,7 @@ EXECUTE near(1, array_fill(2.0::real, ARRAY[32])::vector, 100);
 EXECUTE near(2000, array_fill(2.0::real, ARRAY[32])::vector, 0.1);
 DROP INDEX places_v;
 EXECUTE near(2000, array_fill(2.0::real, ARRAY[32])::vector, 100);
-CREATE INDEX places_v ON places USING hnsw (v vector_l2_ops) WITH (layout = inline);
+CREATE INDEX places_v ON places USING hnsw (v vector_l2_ops);
 EXECUTE near(2000, array_fill(2.0::real, ARRAY[32])::vector, 100);
 RESET plan_cache_mode;
 -- behind barriers a leaky condition sees no hidden row, whatever finds the rows

@@ -8,7 +8,7 @@ CREATE FUNCTION unit(n int, dims int DEFAULT 32) RETURNS vector LANGUAGE sql IMM
 	SELECT l2_normalize(array_agg((hashint4(n * 1000 + j % (dims / 4)) % 1000)::real ORDER BY j)::vector) FROM generate_series(1, dims) j $$;
 CREATE TABLE tickets (id int PRIMARY KEY, v vector(32), body text);
 INSERT INTO tickets SELECT i, unit(i), repeat(md5(i::text), 52) FROM generate_series(1, 24000) i;
-CREATE INDEX tickets_v ON tickets USING hnsw (v vector_cosine_ops) WITH (layout = inline);
+CREATE INDEX tickets_v ON tickets USING hnsw (v vector_cosine_ops);
 CREATE TABLE faces AS SELECT id, unit(id, 600)::vector(600) AS v FROM generate_series(1, 2500) id;
 CREATE INDEX faces_v ON faces USING hnsw (v vector_ip_ops);
 CREATE INDEX ON faces (id);

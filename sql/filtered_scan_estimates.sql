@@ -9,7 +9,7 @@ CREATE TABLE guesses (id int, shop int, kind int, sold bool, v vector(32)) WITH 
 INSERT INTO guesses SELECT i, CASE WHEN i % 5 < 3 THEN 0 ELSE i END, CASE WHEN i % 5 < 3 THEN 0 ELSE i % 250 END, i % 1000 = 7,
 	(SELECT array_agg(((hashint4(i * 32 + j) & 65535) / 65536.0)::real ORDER BY j)::vector FROM generate_series(1, 32) j)
 	FROM generate_series(1, 4000) i;
-CREATE INDEX guesses_v ON guesses USING hnsw (v vector_l2_ops) WITH (layout = inline);
+CREATE INDEX guesses_v ON guesses USING hnsw (v vector_l2_ops);
 CREATE INDEX guesses_kind ON guesses (kind);
 CREATE INDEX guesses_sold ON guesses (sold);
 ANALYZE guesses;

@@ -87,7 +87,6 @@ $$;
 SET hnsw.ef_search = 1000;
 SELECT * FROM try_layout(3, 100);
 SELECT * FROM try_layout(48, 100);
-SELECT * FROM try_layout(48, 100, 'layout = inline');
 SELECT * FROM try_layout(128, 100);
 SELECT * FROM try_layout(300, 100);
 SELECT * FROM try_layout(300, 100, 'layout = inline');

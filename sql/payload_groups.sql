@@ -28,7 +28,7 @@ SELECT payload_fills_group(NULL, 'a', 1, 1), payload_fills_group('{}', NULL, 1, 
 CREATE TABLE points (id int PRIMARY KEY, payload jsonb, v vector(32));
 SELECT setseed(0.5);
 INSERT INTO points SELECT i, jsonb_build_object('g', i % 50), (SELECT array_agg(random()) FROM generate_series(1, 32) WHERE i > 0)::vector FROM generate_series(1, 3000) AS i;
-CREATE INDEX points_v ON points USING hnsw (v vector_l2_ops) WITH (layout = inline);
+CREATE INDEX points_v ON points USING hnsw (v vector_l2_ops);
 ANALYZE points;
 SET enable_seqscan = off;
 CREATE FUNCTION grouped(wanted int, groups int, size int) RETURNS TABLE (id int, g int, distance float8) LANGUAGE plpgsql AS $$

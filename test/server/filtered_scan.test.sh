@@ -211,7 +211,7 @@ no_rows "SELECT problem FROM cases WHERE problem IS NOT NULL LIMIT 10" "their ro
 sql "SELECT setseed(0.6);
 	CREATE TABLE wide (id int, a int, v vector(32)) WITH (fillfactor = 10);
 	INSERT INTO wide SELECT i, (random() * 1000)::int, random_vector(32, random(), i) FROM generate_series(1, 9000) i;
-	CREATE INDEX ON wide USING hnsw (v vector_l2_ops) WITH (layout = inline);
+	CREATE INDEX ON wide USING hnsw (v vector_l2_ops);
 	CREATE INDEX ON wide (a);
 	ANALYZE wide;
 	CREATE MATERIALIZED VIEW wide_view AS SELECT * FROM wide;

@@ -49,7 +49,7 @@ plain() {
 coded() {
 	sql "CREATE TABLE $1 (id int, val vector(64));
 		INSERT INTO $1 SELECT i, sample_vector(i, 64) FROM generate_series(1, 100) i;
-		CREATE INDEX ${1}_idx ON $1 USING hnsw (val vector_cosine_ops) WITH (layout = inline)" >/dev/null
+		CREATE INDEX ${1}_idx ON $1 USING hnsw (val vector_cosine_ops)" >/dev/null
 }
 # apart NAME: values of two chunks on value pages.
 apart() {

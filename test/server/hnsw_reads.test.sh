@@ -140,4 +140,13 @@ sql "DELETE FROM spots WHERE id % 10 > 0"
 nearest_spots 1 >/dev/null # marks them as dead
 nearest_spots 1 >/dev/null
 is "$(nearest_spots 1)" "$(nearest_spots 1.01)" "nor where most rows are dead"
+
+# ---- short vectors of features ----
+
+# One feature dwarfs the others, so codes from a common centre cannot tell neighbours apart.
+sql "CREATE TABLE features AS SELECT id, (ARRAY[1990 + id % 35] ||
+		ARRAY(SELECT hashint4(id * 32 + d) / 4e9 FROM generate_series(1, 31) d)::real[])::vector(32) AS v FROM generate_series(1, 3001) id;
+	CREATE INDEX ON features USING hnsw (v vector_cosine_ops)"
+at_most "$(sql "EXPLAIN ANALYZE SELECT FROM features ORDER BY v <=> (SELECT v FROM features WHERE id = 7 LIMIT 1) LIMIT 10" |
+	sed -n 's/^ *Distances Computed: //p')" 800 "the default layout measures a small part of skewed features"
 done_testing

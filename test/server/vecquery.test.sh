@@ -42,7 +42,7 @@ table plain 1500 ""
 answers "plain records" 0.95 3
 table coded 1500 ""
 answers "2-bit codes" 0.95 128
-table euclid 1500 "layout = inline"
+table euclid 1500 ""
 answers "4-bit codes" 0.95 48
 answers "a filter that half of the rows pass" 0.95 48 "id % 2 = 0"
 answers "a filter that few rows pass" 0.95 48 "id % 100 = 7"

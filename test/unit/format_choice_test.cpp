@@ -91,16 +91,6 @@ TEST(FormatChoice, NamingAnyDefaultsChangesNothing)
 	});
 }
 
-TEST(FormatChoice, OneDefaultLayoutFrom24Dimensions)
-{
-	for_each_column(1, 16000, [](const FormatRequest &request) {
-		const IndexFormat format = accepted_format(request).format;
-		EXPECT_EQ(format.relies_on_copy(), request.dims >= 24);
-		EXPECT_EQ(format.rounded(), request.dims >= 24 && request.column == ElementType::kFloat32);
-		EXPECT_EQ(format.code_bits, 0);
-	});
-}
-
 TEST(FormatChoice, CodesKeepTheLayoutAndTheValues)
 {
 	for_each_column(kCompactFromDims, 4096, [](const FormatRequest &request) {

@@ -12,8 +12,8 @@ namespace vecext::hnsw {
 constexpr uint32_t kMetaMagic = 0x56454e57; /* "VENW" */
 constexpr uint32_t kFormatVersion = 1;
 
-/* Below this, distances are so cheap that codes only cost. */
-constexpr uint32_t kCompactFromDims = 24;
+/* Shorter vectors are seldom embeddings. They get inline codes, which suit any distribution. */
+constexpr uint32_t kCompactFromDims = 96;
 
 /* IndexFormat::exact. Narrowed: the column's elements are kFloat32, those of the
  * index's exact values, and of queries, kFloat16. In heap: nodes have no exact

@@ -14,6 +14,8 @@ namespace vecext::hnsw {
 
 namespace {
 
+/* Below this, distances are so cheap that codes only cost. */
+constexpr uint32_t kMinCodedDims = 24;
 constexpr uint64_t kRotationSeed = 0x9e3779b97f4a7c15;
 
 bool has_dense_column(const FormatRequest &request)
@@ -68,7 +70,7 @@ LayoutOption resolve_layout(const FormatRequest &request)
 		options.quantization == QuantizationOption::kAuto || options.quantization == QuantizationOption::kRabitq;
 	if (!is_rabitq || options.exact == ExactOption::kHeap || options.exact == ExactOption::kInt16)
 		return LayoutOption::kCompact;
-	if (!has_estimator(request) || (request.dims < kCompactFromDims && !options.asks_for_codes()))
+	if (!has_estimator(request) || (request.dims < kMinCodedDims && !options.asks_for_codes()))
 		return LayoutOption::kPlain;
 	const int bits = std::max(options.code_bits, 1);
 	const bool can_inline = bits == 1 ? fits_inline(request, 1, 0)

@@ -17,7 +17,7 @@ THIN = "m = 2, ef_construction = 4"
 LAYOUTS = ["", "quantization = none", "layout = compact", "layout = compact, exact = heap", "exact = float16"]
 LAYOUTS += ["layout = inline, exact = float16", "code_bits = 2"]
 
-# Rows and dimensions. An index gets the default format from 24 dimensions on. Vectors of 520 go to TOAST.
+# Rows and dimensions. An index gets the default format from 96 dimensions on. Vectors of 520 go to TOAST.
 SIZES = [(30, 3), (500, 16), (2000, 3), (3000, 24), (5000, 16), (400, 520)]
 DEFAULT_FORMAT_SIZES = [(1000, 96), (2000, 96), (1500, 128), (400, 520)]
 

@@ -33,7 +33,7 @@ layout() {
 	local line
 	index_options= column_storage=PLAIN
 	case $1 in
-	coded | product | lone | apart | half) index_options="layout = inline" ;; # inline, unless further options say otherwise
+	coded | product | lone | apart) index_options="layout = inline" ;; # inline, unless further options say otherwise
 	chunks) index_options="exact = float32" column_storage=EXTERNAL ;;
 	compact) index_options="layout = compact, exact = heap" ;;
 	scalar) index_options="quantization = scalar" ;;
