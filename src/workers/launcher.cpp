@@ -2,10 +2,12 @@
  * launcher.cpp: see launcher.h.
  */
 #include <algorithm>
+#include <utility>
 
 #include "workers/launcher.h"
 
 extern "C" {
+#include "access/xact.h"
 #include "access/xlog.h"
 #include "common/pg_prng.h"
 #include "miscadmin.h"
@@ -206,6 +208,7 @@ bool take_office(Ticket ticket)
 		is_unknown = state.launcher_ticket != ticket;
 		is_first = state.launcher == nullptr;
 		if (is_first) {
+			state.lacks_launcher = false;
 			state.launcher = MyLatch;
 			state.launcher_ticket = ticket;
 		}
@@ -230,8 +233,18 @@ bool resign()
 	return has_resigned;
 }
 
+/* The former primary's queue is lost, but the rows that waited in it have been replayed. */
+void follow_promotion()
+{
+	static bool was_standby;
+	if (std::exchange(was_standby, RecoveryInProgress()) && !was_standby)
+		for (const JobKind kind : {JobKind::kMerge, JobKind::kMeasure})
+			request_everywhere(kind);
+}
+
 Milliseconds do_all_work()
 {
+	follow_promotion();
 	with_state([](SharedState &state) { state.is_called = false; });
 	Milliseconds nap = kNoMoreWork;
 	for (const Duty duty : std::span(duties, duty_count))
@@ -270,6 +283,18 @@ void run_launcher()
 	}
 }
 
+/* Without a launcher, nobody else would notice that the server has a free slot again. */
+void call_missing_launcher(XactEvent event, void * /*argument*/)
+{
+	constexpr Milliseconds kBetweenTries = 1000;
+	static Milliseconds tried_at;
+	if (event != XACT_EVENT_COMMIT || shared_state() == nullptr || !shared_state()->lacks_launcher ||
+		clock_now() - tried_at < kBetweenTries)
+		return;
+	tried_at = clock_now();
+	call_launcher();
+}
+
 } /* namespace */
 
 void define_duty(Duty duty)
@@ -284,6 +309,8 @@ void define_launcher()
 	if (has_preloaded_launcher) {
 		BackgroundWorker launcher = describe_launcher(1);
 		RegisterBackgroundWorker(&launcher);
+	} else if (!IsBinaryUpgrade) {
+		RegisterXactCallback(call_missing_launcher, nullptr);
 	}
 }
 
@@ -317,8 +344,10 @@ bool call_launcher()
 	if (RegisterDynamicBackgroundWorker(&launcher, nullptr))
 		return true;
 	with_state([&](SharedState &state) {
-		if (state.launcher_ticket == ticket)
+		if (state.launcher_ticket == ticket) {
 			state.launcher_ticket = 0;
+			state.lacks_launcher = true;
+		}
 	});
 	return false;
 }

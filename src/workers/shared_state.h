@@ -6,6 +6,8 @@
  */
 #pragma once
 
+#include <atomic>
+
 #include "workers/queue.h"
 
 extern "C" {
@@ -25,10 +27,11 @@ struct SharedState {
 	LWLock lock;
 	bool is_ready;
 
-	Latch *launcher;        /* null while none runs */
-	Ticket launcher_ticket; /* of the one that is registered; 0 if sessions must register one */
-	bool is_called;         /* the launcher must look at its work again before it sleeps or ends */
-	bool has_complained;    /* that max_worker_processes is too low */
+	Latch *launcher;                  /* null while none runs */
+	Ticket launcher_ticket;           /* of the one that is registered; 0 if sessions must register one */
+	bool is_called;                   /* the launcher must look at its work again before it sleeps or ends */
+	std::atomic<bool> lacks_launcher; /* none could be registered for the last call; it is read without the lock */
+	bool has_complained;              /* that max_worker_processes is too low */
 
 	Round rounds[kJobKinds];
 	Budget budget;

@@ -73,6 +73,20 @@ sql "ALTER INDEX items_v RESET (pending_limit)"
 insert 1501 4200
 eventually 5 version "a worker does it unasked"
 
+test_rows_first rounded 256
+stop_at recoded:0 "a pass" "SELECT hnsw_merge('items_v')"
+buffers() {
+	sql "SET enable_sort = off; SET hnsw.use_copy = off;
+		EXPLAIN (ANALYZE, BUFFERS) SELECT id FROM items ORDER BY v <-> (SELECT v FROM items LIMIT 1) LIMIT 10" |
+		sed -n 's/^ *Buffers: shared hit=\([0-9]*\).*/\1/p' | head -n 1
+}
+reads_less_than() { (($(buffers) < $1)); }
+with_two_models=$(buffers)
+sql "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE wait_event = 'advisory'" >/dev/null
+sql "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity WHERE application_name = 'holder'" >/dev/null
+wait
+ok "searches have an abandoned pass finished" wait_until 120 reads_less_than $((with_two_models * 2 / 3))
+
 # Whatever the rows are, a centre that was learned from them must fit them.
 for class in cosine l2 ip; do
 	for word in a b c; do
@@ -95,7 +109,7 @@ answers_right "on a standby"
 use main
 kill_server main
 wait
-server_start main "${settings[@]}"
+server_start main "${settings[@]}" max_worker_processes=0
 is "$(version)" 2 "a crash keeps the new centre"
 hnsw_sound "with codes of two models"
 answers_right "after the crash"
@@ -105,6 +119,9 @@ sql "DELETE FROM items WHERE id % 5 = 0"
 sql "VACUUM items"
 hnsw_clean "VACUUM has ended the pass"
 answers_right "after VACUUM"
+
+server_stop main
+server_start main "${settings[@]}"
 
 # ---- readers that began with the former centre ----
 

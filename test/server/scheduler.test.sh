@@ -154,8 +154,14 @@ searches_in_copies() {
 }
 arrives 3 "and the standby's copies follow in all databases" searches_in_copies
 kept_budget standby 4
-server_stop standby
 use main
+kill -STOP "$(processes main launcher)"
+insert two 1 5 20
+wait_for_replay main standby
+sql "SELECT pg_promote(true, 300)" >/dev/null
+arrives 0 "after a promotion it merges what the primary has left" unmerged
+kill -CONT "$(processes main launcher)"
+server_stop standby
 
 # ---- preloaded, with one slot for all jobs ----
 
@@ -198,6 +204,18 @@ ok "a job that fails is tried again" wait_until 120 has_failed_twice
 sql -d three "REINDEX INDEX aimed_0_v_idx"
 databases=(three)
 arrives 0 "and does not keep others from their turn" without_curve
+
+# ---- too few slots ----
+
+server_stop main
+server_start main "${settings[@]}" max_worker_processes=4 max_logical_replication_workers=0
+sql -d three "CREATE TABLE spread WITH (parallel_workers = 4) AS SELECT generate_series(1, 5000) AS i"
+PGAPPNAME=holder psql -Xq -d three -c "SET max_parallel_workers_per_gather = 4; SET parallel_setup_cost = 0; SET parallel_tuple_cost = 0;
+	SET min_parallel_table_scan_size = 0" -c "SELECT count(pg_sleep(600)) FROM spread" >/dev/null 2>&1 &
+arrives 4 "a parallel query has all slots" sql "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'parallel worker'"
+insert three 1 1 20
+sql "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'holder'" >/dev/null
+arrives 0 "rows that came meanwhile are merged afterwards" unmerged
 
 server_stop main
 server_start main "${settings[@]}" max_worker_processes=3

@@ -138,9 +138,12 @@ void find_truth(GraphRecallRun &run, Relation index, uint64 nodes)
 		run.find_nearest();
 }
 
-void store_curve(Relation index, CurveKind kind, const MeasuredCurve &measured)
+/* A curve of codes that have been replaced meanwhile is left out. */
+void store_curve(Relation index, const MetaPage &at_start, CurveKind kind, const MeasuredCurve &measured)
 {
 	change_meta(index, false, [&](MetaPage &meta) {
+		if (meta.state.centre_version != at_start.state.centre_version)
+			return;
 		if (meta.recall.version != kCurvesVersion)
 			meta.recall = {meta.recall.removed_nodes, kCurvesVersion, {}};
 		meta.recall.curves[kind] = measured;
@@ -182,14 +185,14 @@ bool measure_locked(const pages::InspectedIndex &inspected, Curves curves, void 
 	if (is_wanted(kPagesCurve)) {
 		pages::set_for_call("hnsw.use_copy", "off");
 		measured.curve = measure_curve(run, seen_nodes);
-		store_curve(index, kPagesCurve, measured);
+		store_curve(index, meta, kPagesCurve, measured);
 		pages::set_for_call("hnsw.use_copy", "on");
 	}
 	bool is_finished = !is_curve_stale(index, read_meta(index), kPagesCurve);
 	if (const CurveKind kind = current_curve_kind(index); kind != kPagesCurve) {
 		measured.curve = measure_curve(run, seen_nodes);
 		if (current_curve_kind(index) == kind)
-			store_curve(index, kind, measured);
+			store_curve(index, meta, kind, measured);
 		else
 			is_finished = false;
 	}

@@ -2,6 +2,7 @@
  * use.cpp: see use.h.
  */
 #include <climits>
+#include <utility>
 
 #include "hnsw/copy/use.h"
 
@@ -65,6 +66,14 @@ bool is_copy_due(CopyEntry &entry, uint64 rows, uint64 records)
 	constexpr uint64 kReadsPerRow = 4;
 	const uint64 read = entry.records_read += records;
 	return entry.keep || entry.state != CopyState::kAbsent || rows >= kRowsOfLargeIndex || read >= kReadsPerRow * rows;
+}
+
+/* Pages are slow to search while the pass to a new centre is unfinished, and a cancelled VACUUM leaves no job for it. */
+void ask_to_finish_recentring(Relation index)
+{
+	static uint32 asked_at;
+	if (const uint32 now = now_in_seconds(); std::exchange(asked_at, now) != now)
+		pages::ask_for_merge(index);
 }
 
 /* A session of a pool may never come back to the index whose copy was dropped. */
@@ -144,6 +153,8 @@ OpenCopy open_ready_copy(Relation index, const IndexHandle &handle)
 
 void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 records, uint64 pending)
 {
+	if (meta.recentre.next_block != 0)
+		ask_to_finish_recentring(index);
 	if (way == GraphWay::kOtherIndex)
 		return;
 	const bool keep = option_copy(index) == CopyOption::kKeep;
