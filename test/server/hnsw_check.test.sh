@@ -182,7 +182,7 @@ done
 plain version
 damage version 'has format version 9 with features 0x0, which this vecext does not read' 0 28 "hex(9, 4)"
 coded features
-damage features 'has format version 1 with features 0x8, which this vecext does not read' 0 32 "hex(8, 4)"
+damage features 'has format version 1 with features 0x10, which this vecext does not read' 0 32 "hex(16, 4)"
 
 apart lost
 damage lost 'the value at block [0-9]+ item 0 cannot be read' "$node" "record_at(@i, 2) + 24" "hex(0, 2)"

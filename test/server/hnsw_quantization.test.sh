@@ -214,16 +214,19 @@ sql "REINDEX INDEX items_v" >/dev/null
 at_least "$(sql "SELECT 0.1 - saturated FROM hnsw_stats('items_v')")" 0 "REINDEX learns the new range"
 
 # drifted NAME RECALL|lost OPTIONS: an UPDATE moves all rows, by several times their spread,
-# from where codes were learned. Learned codes then tell nothing; those of RaBitQ do.
+# from where codes were learned. Learned codes then tell nothing; those of RaBitQ get a new centre.
 drifted() {
 	hnsw_table 400 "$3, pending_limit = 100000"
 	local before
 	before=$(sql "SELECT estimate_error FROM hnsw_stats('items_v')")
 	sql "UPDATE items SET v = v + array_fill(3, ARRAY[128])::vector; SELECT hnsw_merge('items_v')" >/dev/null
 	sql "VACUUM (INDEX_CLEANUP on) items"
-	at_least "$(sql "SELECT estimate_error FROM hnsw_stats('items_v')")" "$(awk -v e="$before" 'BEGIN { print 5 * e }')" \
-		"$1: hnsw_stats() shows that estimates got worse"
-	[ "$2" = lost ] || at_least "$(sql "SELECT hnsw_recall('items_v', ef_search => 200)")" "$2" "$1: recall meanwhile"
+	if [ "$2" = lost ]; then
+		at_least "$(sql "SELECT estimate_error - 5 * $before FROM hnsw_stats('items_v')")" 0 "$1: hnsw_stats() shows that estimates got worse"
+	else
+		at_least "$(sql "SELECT 1.5 * $before - estimate_error FROM hnsw_stats('items_v')")" 0 "$1: estimates are as good as before"
+		at_least "$(sql "SELECT hnsw_recall('items_v', ef_search => 200)")" "$2" "$1: recall meanwhile"
+	fi
 	hnsw_clean "$1, after the update"
 	sql "REINDEX INDEX items_v"
 	at_least "$(sql "SELECT 1.5 * $before - estimate_error FROM hnsw_stats('items_v')")" 0 "$1: REINDEX learns anew"

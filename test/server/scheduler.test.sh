@@ -60,7 +60,7 @@ create_tables() {
 		CREATE TABLE items (part int, v vector(32)) PARTITION BY LIST (part);
 		SELECT format('CREATE TABLE items_%s PARTITION OF items FOR VALUES IN (%1\$s)', i) FROM generate_series(1, $2) i \\gexec
 		CREATE INDEX ON items USING hnsw (v vector_l2_ops) WITH (pending_limit = 16, ef_construction = 32, copy = keep);
-		CREATE TABLE listed (v vector(32));
+		CREATE TABLE listed AS SELECT any_vector()::vector(32) AS v FROM generate_series(1, 200);
 		CREATE INDEX listed_v ON listed USING inverted (v vector_l2_ops) WITH (pending_limit = 16);
 		CREATE VIEW graphs AS SELECT indexrelid::regclass AS index FROM pg_index
 			WHERE indrelid IN (SELECT inhrelid FROM pg_inherits WHERE inhparent = 'items'::regclass) OFFSET 0;
@@ -70,7 +70,7 @@ create_tables() {
 # commit, while `listed` is locked.
 insert() {
 	sql -d "$1" "INSERT INTO items SELECT part, any_vector() FROM generate_series($2, $3) part, generate_series(1, $4);
-		${5:+LOCK TABLE listed;} INSERT INTO listed SELECT any_vector() FROM generate_series(1, 70); ${5:-}" >/dev/null
+		${5:+LOCK TABLE listed;} INSERT INTO listed SELECT any_vector() FROM generate_series(1, $4); ${5:-}" >/dev/null
 }
 search() { # DATABASE
 	sql -d "$1" "SET enable_sort = off; DO \$\$ DECLARE part regclass; BEGIN
