@@ -47,7 +47,7 @@ prepare app -c "CREATE TABLE large (v vector(24));
 	CREATE INDEX large_v ON large USING hnsw ((same(v)::vector(24)) vector_l2_ops) WITH (pending_limit = 100000, copy = keep);
 	INSERT INTO large SELECT ARRAY(SELECT sin(i * j) FROM generate_series(1, 24) j) FROM generate_series(1, 5600) i" \
 	-c "SELECT hnsw_merge('large_v')" -c "REINDEX INDEX large_v"
-kinds=$(grep -rhoP 'database_worker\("\K[^"]+' "$repo/src" | sort -u)
+kinds=$(grep -hoP '(\{|helper = describe_process\()"\Kvecext [^"]+' "$repo"/src/workers/{job_rules.h,process.cpp} | sort -u)
 if [ "$(getconf _NPROCESSORS_ONLN)" = 1 ]; then
 	skip "helpers of a merge" "there is only one processor"
 	kinds=$(grep -v helper <<<"$kinds")
