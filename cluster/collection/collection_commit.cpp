@@ -136,7 +136,7 @@ model::Receipt step_on_node(Collection &target, const model::CommitStep &step, c
 		if (step.receipt.transaction == 0) {
 			const auto columns = hold_columns_in_time(target, params);
 			shut_out_abandoned_updates(*target.live_state(), params);
-			return {commits.begin_or_resume(step.commit, params, lock), {}};
+			return {commits.begin_or_resume(step.commit, step.is_serial, params, lock), {}};
 		}
 		commits.resume(step.commit, step.receipt.transaction, params, lock);
 		return step.receipt;

@@ -290,8 +290,9 @@ void want_written_points(SentRows sent, bool relies_on_reads)
 						 std::ranges::all_of(all_write_targets(), inserts);
 	for_each_sent_row(sent, [&](const PendingRow &row) {
 		if (is_load)
-			return want_load(row.target->remote);
-		want_point(row.target->remote, row.id, row.key);
+			want_load(row.target->remote);
+		else
+			want_point(row.target->remote, row.id, row.key);
 		if (IsolationIsSerializable())
 			want_turn(row.target->remote);
 	});
@@ -335,7 +336,7 @@ void reserve_check_and_send()
 	const SentRows sent = merged_rows();
 	int batches = 0;
 	for_each_batch(sent, [&](const WriteTarget &, std::string_view) { batches++; });
-	if (batches > 1 || relies_on_reads) {
+	if (batches > 1 || relies_on_reads || IsolationIsSerializable()) {
 		want_turns_of_reads();
 		want_written_points(sent, relies_on_reads);
 		take_reservations();

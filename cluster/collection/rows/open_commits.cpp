@@ -13,13 +13,13 @@ namespace vecext::collection {
 class OpenCommits::Session {
 public:
 	/* Returns when the transaction has ended. */
-	void serve(postgres::Pool &pool, model::Deadline begin_until)
+	void serve(postgres::Pool &pool, bool is_serial, model::Deadline begin_until)
 	{
 		std::exception_ptr failure;
 		try {
 			const scheduling::AddsRows adds_rows(true);
 			pool.updates().run(begin_until, [&](postgres::Connection &connection) {
-				RowTransaction transaction(pool, connection);
+				RowTransaction transaction(pool, connection, is_serial);
 				failure = work_until_end(transaction);
 			});
 		} catch (const std::exception &) {
@@ -62,6 +62,11 @@ private:
 			lock.unlock();
 			try {
 				work(transaction);
+			} catch (const postgres::SqlError &error) {
+				if (error.sqlstate() != model::kConcurrentChange)
+					return std::current_exception();
+				/* A failure to serialize is the client's to repeat, and no fault of the server. */
+				return std::make_exception_ptr(model::bad_request(error.what()).with_sqlstate(error.sqlstate()));
 			} catch (const std::exception &) {
 				return std::current_exception();
 			}
@@ -94,7 +99,7 @@ RowTransaction::Sequels OpenCommits::run_alone(const model::UpdateParams &params
 {
 	RowTransaction::Sequels sequels;
 	const auto attempt = [&](postgres::Connection &connection) {
-		RowTransaction transaction(pool_, connection);
+		RowTransaction transaction(pool_, connection, false);
 		work(transaction);
 		sequels = transaction.commit();
 	};
@@ -103,11 +108,12 @@ RowTransaction::Sequels OpenCommits::run_alone(const model::UpdateParams &params
 	return sequels;
 }
 
-uint64_t OpenCommits::begin_or_resume(uint64_t commit, const model::UpdateParams &params, const Work &work)
+uint64_t OpenCommits::begin_or_resume(uint64_t commit, bool is_serial, const model::UpdateParams &params,
+									  const Work &work)
 {
 	std::shared_ptr<Session> session = find(commit);
 	const auto attempt = [&] {
-		session = open(commit, params);
+		session = open(commit, is_serial, params);
 		session->run(work);
 	};
 	if (session)
@@ -150,15 +156,16 @@ std::shared_ptr<OpenCommits::Session> OpenCommits::find(uint64_t commit)
 	return found == sessions_.end() ? nullptr : found->second;
 }
 
-std::shared_ptr<OpenCommits::Session> OpenCommits::open(uint64_t commit, const model::UpdateParams &params)
+std::shared_ptr<OpenCommits::Session> OpenCommits::open(uint64_t commit, bool is_serial,
+														const model::UpdateParams &params)
 {
 	const scheduling::Permit place = places_.take(params.begin_until());
 	if (!place)
 		throw model::update_timed_out(params);
 	auto session = std::make_shared<Session>();
 	const std::lock_guard lock(mutex_);
-	threads_.post([this, session, place, until = params.begin_until()] {
-		session->serve(pool_, until);
+	threads_.post([this, session, place, is_serial, until = params.begin_until()] {
+		session->serve(pool_, is_serial, until);
 		const std::lock_guard erasing(mutex_);
 		std::erase_if(sessions_, [&](const auto &entry) { return entry.second == session; });
 	});

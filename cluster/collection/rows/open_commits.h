@@ -25,7 +25,7 @@ public:
 
 	/* As resume() if the commit has a transaction. Otherwise as run_alone(), but the new transaction stays open.
 	 * Returns the transaction's number. */
-	uint64_t begin_or_resume(uint64_t commit, const model::UpdateParams &params, const Work &work);
+	uint64_t begin_or_resume(uint64_t commit, bool is_serial, const model::UpdateParams &params, const Work &work);
 
 	/* Throws model::reservation_expired() without that transaction. 0 stands for any of the commit. */
 	void resume(uint64_t commit, uint64_t transaction, const model::UpdateParams &params, const Work &work);
@@ -39,7 +39,7 @@ private:
 	class Session;
 
 	std::shared_ptr<Session> find(uint64_t commit);
-	std::shared_ptr<Session> open(uint64_t commit, const model::UpdateParams &params);
+	std::shared_ptr<Session> open(uint64_t commit, bool is_serial, const model::UpdateParams &params);
 
 	postgres::Pool &pool_;
 	scheduling::Permits places_;

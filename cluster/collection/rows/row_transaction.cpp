@@ -6,7 +6,9 @@
 #include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
+#include "postgres/own_names.h"
 #include "postgres/sql_error.h"
+#include "postgres/sql_text.h"
 #include "shard/local_shard.h"
 #include "shard/sql/row_versions.h"
 #include "shard/sql/update_statement.h"
@@ -22,12 +24,18 @@ RETURNING added::bigint, (SELECT unnest({}) EXCEPT SELECT id FROM changed LIMIT 
 
 constexpr int kSerialTurnLock = 4243; /* the first key of an advisory lock; the second is the collection */
 
+constexpr char kSerialRead[] = "vecext_serial_read(regclass)";
+
+std::string begin_with_version_sql(bool is_serial)
+{
+	return shard::begin_update_sql(is_serial) + "; SELECT " + shard::kClockVersion;
+}
+
 } /* namespace */
 
-RowTransaction::RowTransaction(postgres::Pool &pool, postgres::Connection &connection)
+RowTransaction::RowTransaction(postgres::Pool &pool, postgres::Connection &connection, bool is_serial)
 	: pool_(pool), connection_(connection),
-	  version_(
-		  std::stoull(connection.command(shard::begin_update_sql() + "; SELECT " + shard::kClockVersion).text(0, 0)))
+	  version_(std::stoull(connection.command(begin_with_version_sql(is_serial)).text(0, 0)))
 {
 }
 
@@ -42,12 +50,22 @@ void RowTransaction::lock(const State &state, const WantedPoints &wanted)
 	if (!state.shards.local().empty())
 		lock_rows(state.shards.local().front()->table(), {}); /* for the lock on the table */
 	if (wanted.is_serial)
-		connection_.command(
-			fmt::format("SELECT pg_advisory_xact_lock({}, {})", kSerialTurnLock, state.stored.number & INT32_MAX));
+		take_serial_turn(state);
 	for (auto &[shard, ids] : wanted.by_shard(state)) {
 		std::ranges::sort(ids);
 		lock_rows(state.shards.find_local(shard)->table(), ids);
 	}
+}
+
+/* An extension before 0.5.0 lacks the function. */
+void RowTransaction::take_serial_turn(const State &state)
+{
+	std::string sql =
+		fmt::format("SELECT pg_advisory_xact_lock({}, {})", kSerialTurnLock, state.stored.number & INT32_MAX);
+	if (postgres::has_own(kSerialRead))
+		for (const auto &shard : state.shards.local())
+			sql += "; SELECT " + postgres::own_call(kSerialRead, {postgres::quote_literal(shard->table())});
+	connection_.command(sql);
 }
 
 int64_t RowTransaction::write(const State &state, const shard::UpdatePart &part)

@@ -17,8 +17,9 @@ public:
 	/* What to do after the commit, without the connection and the columns. By collection and shard. */
 	using Sequels = std::map<std::pair<uint64_t, model::ShardId>, std::function<void()>>;
 
-	/* Begins it. Locks are awaited only for a moment, as postgres::retry_on_lock() needs it. */
-	RowTransaction(postgres::Pool &pool, postgres::Connection &connection);
+	/* Begins it. Locks are awaited only for a moment, as postgres::retry_on_lock() needs it. A serial one runs as
+	 * SERIALIZABLE, so that PostgreSQL finds write skew between it and the writers of views. */
+	RowTransaction(postgres::Pool &pool, postgres::Connection &connection, bool is_serial);
 
 	RowTransaction(const RowTransaction &) = delete;
 	RowTransaction &operator=(const RowTransaction &) = delete;
@@ -27,7 +28,7 @@ public:
 	void await_locks_until(model::Deadline::Time until);
 
 	/* From then on, the columns cannot change. The caller must not wait for them again, since a change may be
-	 * waiting for this transaction. */
+	 * waiting for this transaction. A serial commit counts as a reader of the whole collection. */
 	void lock(const State &state, const WantedPoints &wanted);
 
 	/* Compares a guard under the rows' locks, and throws model::changed_since_read(). Returns how many points the
@@ -40,6 +41,7 @@ public:
 	Sequels sequels;
 
 private:
+	void take_serial_turn(const State &state);
 	postgres::Result lock_rows(const std::string &table, std::span<const model::PointId> ids);
 
 	postgres::Pool &pool_;

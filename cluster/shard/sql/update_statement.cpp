@@ -430,9 +430,10 @@ UpdateStatement update_statement(const UpdateTarget &target, const model::Update
 	return statement;
 }
 
-std::string begin_update_sql()
+std::string begin_update_sql(bool is_serializable)
 {
-	return fmt::format("{}SET LOCAL lock_timeout = '100ms'; {}", postgres::kBeginBlock, kPreferIndexes);
+	return fmt::format("{}{}SET LOCAL lock_timeout = '100ms'; {}", postgres::kBeginBlock,
+					   is_serializable ? "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; " : "", kPreferIndexes);
 }
 
 std::string take_sql_writes_sql(uint64_t collection, uint32_t shard)

@@ -58,7 +58,7 @@ UpdateStatement update_statement(const UpdateTarget &target, const model::Update
 inline constexpr char kPreferIndexes[] = "SELECT set_config('enable_seqscan', 'off', true)";
 
 /* Begins a transaction with kPreferIndexes. It awaits locks only for a moment, as postgres::retry_on_lock() needs it. */
-std::string begin_update_sql();
+std::string begin_update_sql(bool is_serializable = false);
 
 /* A change that deletes the notes of what SQL has written, and returns the points that they added. */
 std::string take_sql_writes_sql(uint64_t collection, uint32_t shard);

@@ -4,6 +4,7 @@ SEED names the first seed of the random case, and SEEDS their number.
 """
 
 import contextlib
+import itertools
 import os
 import random
 import threading
@@ -220,6 +221,88 @@ def test_only_serializable_refuses_write_skew(pair):
                     pair[1].refuses("40001", "COMMIT")
                 else:
                     pair[1]("COMMIT")
+
+
+def serial_steps(draw, own, banks):
+    """Reads, and then writes of points that no rival writes, so that nobody waits. A write's value is its name."""
+    reads = [(draw.choice(banks), draw.choice((None, draw.sample(range(9), 2)))) for _ in range(draw.randrange(3))]
+    written = draw.sample([(bank, point) for bank in banks for point in (own, own + 6)], draw.randrange(1, 3))
+    return [("read", *read) for read in reads] + [("write", *account) for account in written]
+
+
+def run_serial_step(sql, schema, step, value):
+    kind, bank, points = step
+    if kind == "write":
+        return sql(f"INSERT INTO {schema}.{bank} (id, payload) VALUES ({points}, %s)", Jsonb({"n": value}))
+    where = "id IN ({}, {})".format(*points) if points else "true"
+    return dict(sql(f"SELECT id::text::int, payload['n']::int FROM {schema}.{bank} WHERE {where}"))
+
+
+def explains(order, stored, steps, results):
+    """Whether the transactions would read the same, one after the other."""
+    state = {bank: dict(points) for bank, points in stored.items()}
+    for own in order:
+        for (kind, bank, points), result in zip(steps[own], results[own], strict=True):
+            if kind == "write":
+                state[bank][points] = own + 1
+            elif result != {point: n for point, n in state[bank].items() if not points or point in points}:
+                return False
+    return True
+
+
+def interleave(draw, sessions, schemas, steps):
+    """Returns what each committed transaction has read. Some commit at the same moment."""
+    results, turns = {own: [] for own in steps}, [own for own in steps for _ in range(len(steps[own]) + 1)]
+
+    def take_turn(own):
+        try:
+            if len(results[own]) == len(steps[own]):
+                sessions[own]("COMMIT")
+            else:
+                results[own].append(
+                    run_serial_step(sessions[own], schemas[own], steps[own][len(results[own])], own + 1)
+                )
+        except psycopg.errors.SerializationFailure:
+            sessions[own]("ROLLBACK")
+            del results[own]
+
+    for sql in sessions:
+        sql("BEGIN ISOLATION LEVEL SERIALIZABLE")
+    draw.shuffle(turns)
+    late = {own for own in steps if draw.random() < 0.4}
+    for own in turns:
+        if own in results and not (own in late and len(results[own]) == len(steps[own])):
+            take_turn(own)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(take_turn, late & results.keys()))
+    return results
+
+
+def test_random_serializable_transactions_have_an_order(servers, seeds):
+    sessions = [Session(servers[own % len(servers)]) for own in range(3)]
+    for seed, turn in itertools.product(seeds, range(15)):
+        draw = random.Random(f"{seed} {turn}")
+        open_accounts(servers[0])
+        banks = draw.sample(list(BANKS), draw.randrange(1, 3))
+        schemas = [draw.choice(SCHEMAS) for _ in sessions]
+        steps = {own: serial_steps(draw, own, banks) for own in range(len(sessions))}
+        results = interleave(draw, sessions, schemas, steps)
+        case = f"seed {seed}, turn {turn}: {schemas} ran {steps}, and committed {results}"
+        stored = {bank: dict.fromkeys(range(6), 0) for bank in BANKS}
+        assert results, case
+        assert any(explains(order, stored, steps, results) for order in itertools.permutations(results)), case
+
+
+def test_serializable_transactions_on_different_collections_all_commit(pair):
+    for schemas in itertools.product(SCHEMAS, repeat=2):
+        for sql, schema, bank in zip(pair, schemas, BANKS, strict=True):
+            sql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; TABLE {schema}.{bank}; {ADD.format(f'{schema}.{bank}', 1)}")
+        for sql in pair:
+            sql("COMMIT")
+    same(
+        pair[0]("SELECT e.payload, w.payload FROM qdrant.east e JOIN qdrant.west w USING (id) WHERE id = 1"),
+        [({"n": 4},) * 2],
+    )
 
 
 def test_of_two_skewed_commits_at_one_moment_one_succeeds(pair):
