@@ -129,16 +129,20 @@ void LocalShard::record_sql_writes()
 	record_at_once(changes, postgres::Isolation::kReadCommitted);
 }
 
-/* Sessions that serve no reads keep the setting of kPreferIndexes. For others, it is put in front of the changes. */
+/* Sessions that serve no reads keep the settings of begin_update_sql(), which is cheaper than setting them each time.
+ * For others, they are put in front of the changes. */
 void LocalShard::record_at_once(std::vector<postgres::Statement> &changes, postgres::Isolation isolation)
 {
 	const size_t operations = changes.size();
 	const bool serves_reads = &pool_->updates() == pool_.get();
 	if (serves_reads)
-		changes.insert(changes.begin(), postgres::Statement{.sql = kPreferIndexes});
+		changes.insert(changes.begin(), postgres::Statement{.sql = std::string(kPreferIndexes) +
+																   ", set_config('lock_timeout', '100ms', true)"});
 	record(operations, [&](postgres::Connection &connection) {
-		if (!serves_reads)
+		if (!serves_reads) {
 			connection.set("enable_seqscan", "off");
+			connection.set("lock_timeout", "100ms");
+		}
 		return connection.execute_all(changes, model::kNoDeadline, nullptr, isolation);
 	});
 }

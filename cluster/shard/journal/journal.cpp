@@ -266,19 +266,4 @@ Statement insert_entries(const ReplicaTables &tables, std::span<const journal::E
 	return insert;
 }
 
-Statement arrive_at(const ReplicaTables &tables, Position position, uint64_t points)
-{
-	Statement update;
-	const std::string epoch = add_unsigned(&update.parameters, position.epoch);
-	const std::string operation = add_unsigned(&update.parameters, position.operation);
-	const std::string own = add_own(&update.parameters, tables);
-	update.sql = fmt::format(
-		"UPDATE qdrant_storage.shards SET epoch = {1}, {2} WHERE {5} RETURNING CASE"
-		" WHEN points <> {3} AND copy_from IS NULL AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {0})"
-		" THEN qdrant_storage.fail('{4}', format('it counts %s points instead of %s', points, {3})) END",
-		own, epoch, assign_operation(operation), add_unsigned(&update.parameters, points), kRowsDiverged,
-		in_last_lap(own));
-	return update;
-}
-
 } /* namespace vecext::shard */

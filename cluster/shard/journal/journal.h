@@ -79,7 +79,4 @@ postgres::Statement transaction_settings(std::chrono::seconds lock_timeout);
 
 postgres::Statement insert_entries(const ReplicaTables &tables, std::span<const journal::Entry *const> entries);
 
-/* Sets the position. Raises kRowsDiverged if the replica is whole and has another number of points. */
-postgres::Statement arrive_at(const ReplicaTables &tables, replica::Position position, uint64_t points);
-
 } /* namespace vecext::shard */

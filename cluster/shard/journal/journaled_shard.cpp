@@ -275,8 +275,6 @@ void JournaledShard::commit_changes(const AdoptedSchema &adopted, std::span<cons
 	Journal::Transaction transaction = journal_.begin(acknowledged);
 	write_changes(sized_tables(), adopted, decoded, &transaction.statements);
 	transaction.statements.push_back(insert_entries(tables_, entries));
-	transaction.statements.push_back(
-		arrive_at(tables_, decode_position(entries.back()->position()), decoded.back().points()));
 	const auto memory = claim_write_memory(host_->write_memory(), tables_.collection, transaction.statements);
 	journal_.commit(transaction);
 	journal_.advance(transaction, entries, decoded.back().points());

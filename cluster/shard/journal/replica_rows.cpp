@@ -119,11 +119,28 @@ std::string store_rows_sql(const ReplicaTables &tables, const AdoptedSchema &ado
 }
 
 /* A table that has diverged may lose more rows than were counted. */
-std::string counting_sql(const ReplicaTables &tables, const std::string &change)
+std::string counting_sql(const ReplicaTables &tables, const std::string &change, const std::string &also_set = "")
 {
 	return fmt::format("WITH changed AS ({}) UPDATE qdrant_storage.shards"
-					   " SET points = greatest(0, points + (SELECT coalesce(sum(added), 0) FROM changed)) WHERE {}",
-					   change, in_last_lap(tables.own));
+					   " SET points = greatest(0, points + (SELECT coalesce(sum(added), 0) FROM changed)){} WHERE {}",
+					   change, also_set, in_last_lap(tables.own));
+}
+
+/* The parts of arrive_at() for an UPDATE of the shard's row. */
+struct ArrivalSql {
+	std::string assignments, check; /* for SET and for RETURNING */
+};
+
+ArrivalSql arrival_sql(const std::string &own, replica::Position position, uint64_t points, Parameters *parameters)
+{
+	const std::string epoch = add_unsigned(parameters, position.epoch);
+	const std::string operation = add_unsigned(parameters, position.operation);
+	return {
+		fmt::format("epoch = {}, {}", epoch, assign_operation(operation)),
+		fmt::format("CASE WHEN points <> {1} AND copy_from IS NULL"
+					" AND NOT EXISTS (SELECT FROM qdrant_storage.backlog WHERE {0})"
+					" THEN qdrant_storage.fail('{2}', format('it counts %s points instead of %s', points, {1})) END",
+					own, add_unsigned(parameters, points), kRowsDiverged)};
 }
 
 bool have_same_shape(const journal::Rows &a, const journal::Rows &b)
@@ -227,13 +244,36 @@ size_t take_row(const postgres::Result &result, int row, journal::Rows *rows)
 void write_changes(const ReplicaTables &tables, const AdoptedSchema &adopted, std::span<journal::Change> changes,
 				   Statements *out)
 {
-	for (const journal::Rows &rows : merged_rows(changes)) {
+	const replica::Position position = decode_position(changes.back().entry().position());
+	const uint64_t points = changes.back().points();
+	const std::vector<journal::Rows> runs = merged_rows(changes);
+	if (runs.empty())
+		out->push_back(arrive_at(tables, position, points));
+	for (const journal::Rows &rows : runs) {
 		Statement &write = out->emplace_back();
-		write.sql = counting_sql(tables, store_rows_sql(tables, adopted, rows, &write.parameters));
-		write.sql += fmt::format(" RETURNING CASE WHEN (SELECT count(*) FROM changed) <> {}"
-								 " THEN qdrant_storage.fail('{}', 'it lacks a point that the leader has changed') END",
-								 add_unsigned(&write.parameters, count_ids(rows.ids())), kRowsDiverged);
+		const std::string change = store_rows_sql(tables, adopted, rows, &write.parameters);
+		std::string also_set;
+		std::string checks =
+			fmt::format("CASE WHEN (SELECT count(*) FROM changed) <> {}"
+						" THEN qdrant_storage.fail('{}', 'it lacks a point that the leader has changed') END",
+						add_unsigned(&write.parameters, count_ids(rows.ids())), kRowsDiverged);
+		if (&rows == &runs.back()) { /* one more update of the shard's row is a notable part of a small change */
+			const ArrivalSql arrival = arrival_sql(tables.own, position, points, &write.parameters);
+			also_set = ", " + arrival.assignments;
+			checks += ", " + arrival.check;
+		}
+		write.sql = counting_sql(tables, change, also_set) + " RETURNING " + checks;
 	}
+}
+
+Statement arrive_at(const ReplicaTables &tables, replica::Position position, uint64_t points)
+{
+	Statement update;
+	const std::string own = add_own(&update.parameters, tables);
+	const ArrivalSql arrival = arrival_sql(own, position, points, &update.parameters);
+	update.sql = fmt::format("UPDATE qdrant_storage.shards SET {} WHERE {} RETURNING {}", arrival.assignments,
+							 in_last_lap(own), arrival.check);
+	return update;
 }
 
 void replace_rows(const ReplicaTables &tables, const AdoptedSchema &adopted, Statement scope, const journal::Rows &rows,

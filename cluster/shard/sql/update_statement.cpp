@@ -448,8 +448,7 @@ std::string last_operation_sql(uint64_t collection, uint32_t shard)
 					   kStorageSchema, collection, shard);
 }
 
-/* The condition runs before the change, and limits its waits for rows. The count is below 0 if the API deletes
- * what SQL has written and the counter does not have yet. */
+/* The count is below 0 if the API deletes what SQL has written and the counter does not have yet. */
 std::string recorded_change_sql(const std::string &change, uint64_t collection, uint32_t shard, uint64_t operation,
 								postgres::Parameters *parameters, ChangedRows rows)
 {
@@ -460,8 +459,7 @@ std::string recorded_change_sql(const std::string &change, uint64_t collection, 
 						   " points = points + coalesce((SELECT {} FROM changed), 0)"
 						   " + CASE WHEN operation > {} THEN qdrant_storage.fail('{}', 'an outdated write was "
 						   "refused')::int ELSE 0 END"
-						   " WHERE {} AND set_config('lock_timeout', '100ms', true) <> ''"
-						   " RETURNING greatest(points, 0)",
+						   " WHERE {} RETURNING greatest(points, 0)",
 						   kStorageSchema, assign_operation(number), added, number, kOutdatedOperation,
 						   in_last_lap(fmt::format("collection = {} AND shard = {}", collection, shard)));
 	};
