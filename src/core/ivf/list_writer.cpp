@@ -12,9 +12,18 @@ namespace {
 
 /* By theorem 3.2 of Gao and Long (SIGMOD 2024), for signs that have the cosine 0.8 to their vector. */
 constexpr float kUsualError = 0.3F;
-/* A row that is within a third of its length from the mean shares most of its levels with the mean's code. Their
- * difference is then far from random, and its signs say little. The scales of its two codes tell such a row. */
-constexpr float kErrorOfCloseRows = 1.5F, kCloseScale = 5;
+
+/* A row that is within a third of its length from the mean shares many of its levels with the mean's code. Their
+ * difference is then far from random, and its signs say little. The scales of its two codes tell such a row. The error
+ * rises gradually, because one row decides it for a whole list. */
+float error_of_entry(float scale, float fine_scale)
+{
+	constexpr float kErrorOfCloseRows = 1.5F, kUsualRatio = 5, kCloseRatio = 4;
+	if (!(scale > kUsualRatio * fine_scale))
+		return kUsualError;
+	const float closeness = (kUsualRatio - scale / fine_scale) / (kUsualRatio - kCloseRatio);
+	return std::lerp(kUsualError, kErrorOfCloseRows, std::clamp(closeness, 0.0F, 1.0F));
+}
 
 float squared_distance(const float *a, const float *b, size_t size)
 {
@@ -69,8 +78,7 @@ void ListWriter::add_list(const uint8_t *records, size_t count, ListKind kind)
 		head.mean_square = ordered_dot(mean_, mean_, coder_->padded());
 	}
 	for (size_t first = 0; first < count; first += kBlockSlots)
-		if (write_block(records + first * stride, std::min<size_t>(count - first, kBlockSlots)))
-			head.error = kErrorOfCloseRows;
+		head.error = std::max(head.error, write_block(records + first * stride, std::min<size_t>(count - first, kBlockSlots)));
 	write_head(head);
 	next_block_ += blocks;
 	lists_++;
@@ -150,17 +158,18 @@ void ListWriter::write_head(const ListHead &head)
 	heads_.append(&head, sizeof head);
 }
 
-bool ListWriter::write_block(const uint8_t *records, size_t count)
+float ListWriter::write_block(const uint8_t *records, size_t count)
 {
 	BlockEntries entries = {};
-	bool has_close_row = false;
+	float error = 0;
 	std::ranges::fill(entries.add, HUGE_VALF);
 	memset(block_, 0, sizes_.block_codes);
 	for (uint32_t slot = 0; slot < count; slot++, records += sizeof(EntryRecord) + sizes_.code) {
 		const auto record = read_as<EntryRecord>(records);
 		const CodeFactors factors = encode_entry(*coder_, records + sizeof record, mean_, point_, bits_);
 		store_code(block_, slot, bits_, coder_->padded(), 1);
-		has_close_row |= factors.scale > kCloseScale * factors_of_code(records + sizeof record, coder_->padded()).scale;
+		const float fine_scale = factors_of_code(records + sizeof record, coder_->padded()).scale;
+		error = std::max(error, error_of_entry(factors.scale, fine_scale));
 		entries.add[slot] = factors.add;
 		entries.scale[slot] = factors.scale;
 		entries.documents[slot] = record.document;
@@ -169,7 +178,7 @@ bool ListWriter::write_block(const uint8_t *records, size_t count)
 	}
 	blocks_.append(block_, sizes_.block_codes);
 	blocks_.append(&entries, sizeof entries);
-	return has_close_row;
+	return error;
 }
 
 } /* namespace vecext::ivf */

@@ -49,8 +49,8 @@ private:
 	void find_mean(CodeArray codes, float *mean);
 	ListHead head_for(uint32_t blocks);
 	void write_head(const ListHead &head);
-	/* Returns whether a row lies close to the mean. */
-	bool write_block(const uint8_t *records, size_t count);
+	/* Returns the greatest error of its entries. */
+	float write_block(const uint8_t *records, size_t count);
 
 	const Coder *coder_;
 	Sizes sizes_;
