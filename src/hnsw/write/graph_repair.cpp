@@ -26,7 +26,7 @@ void Remainder::init(PageGraph &graph, const IdSet *deleted_ids, uint32 highest)
 	}
 	const Arena arena = pg::context_arena(CurrentMemoryContext);
 	heirs = arena.allocate<Heir>(kHeirs);
-	std::fill_n(heirs, kHeirs, Heir{kNoNode, kNoNode, 0});
+	std::fill_n(heirs, kHeirs, Heir{kNoNode, kNoNode, 0, false});
 	marks.init(arena, 0);
 }
 
@@ -248,24 +248,36 @@ void add_from_around(Repair &repair)
 
 /* ---- heirs ---- */
 
-/* Of the live nodes that a deleted one leads to, the nearest to it. */
+/* A live twin of a deleted node, which may lie behind deleted ones. Otherwise the nearest live node that it leads to.
+ * Twins are told by distances, which need no exact values. */
 Remainder::Heir find_heir(NeighbourSearch &search, uint32 deleted)
 {
-	Remainder::Heir heir = {deleted, kNoNode, std::numeric_limits<float>::infinity()};
+	constexpr uint32 kMostTwins = 32;
+	Remainder::Heir heir = {deleted, kNoNode, std::numeric_limits<float>::infinity(), false};
 	FoundNode node;
 	NodeHeader header;
 	if (!search.load_node(deleted, &node, &header))
 		return heir;
-	uint32 ids[LayerSearch::kMaxSlots];
-	const uint32 count = search.copy_ids(deleted, ids);
-	search.announce({ids, count});
-	for (uint32 j = 0; j < count; j++)
-		if (ids[j] != kNoNode)
-			search.visit_exact(ids[j], [&](const NodeHeader &neighbour, const void *value) {
-				const float distance = search.distance()(node.value, {value, neighbour.norm});
-				if (neighbour.state == NodeState::kLive && distance < heir.distance)
-					heir = {deleted, ids[j], distance};
+	const float own = search.distance()(node.value, node.value);
+	uint32 twins[kMostTwins] = {deleted}, twin_count = 1;
+	for (uint32 i = 0; i < twin_count && !heir.is_twin; i++) {
+		uint32 ids[LayerSearch::kMaxSlots];
+		const std::span<const uint32> next(ids, search.copy_ids(twins[i], ids));
+		search.announce(next);
+		for (const uint32 id : next) {
+			if (id == kNoNode || heir.is_twin || std::count(twins, twins + twin_count, id) > 0)
+				continue;
+			search.visit_exact(id, [&](const NodeHeader &neighbour, const void *bytes) {
+				const Value value = {bytes, neighbour.norm};
+				const float distance = search.distance()(node.value, value);
+				const bool is_twin = distance == own && search.distance()(value, value) == own;
+				if (neighbour.state == NodeState::kLive && (is_twin || (i == 0 && distance < heir.distance)))
+					heir = {deleted, id, distance, is_twin};
+				else if (is_twin && twin_count < kMostTwins)
+					twins[twin_count++] = id;
 			});
+		}
+	}
 	return heir;
 }
 
@@ -323,6 +335,52 @@ void add_heirs(Repair &repair)
 	}
 }
 
+/* ---- twins ---- */
+
+void add_if_new(Repair &repair, uint32 id)
+{
+	FoundNode &added = repair.neighbours[repair.count];
+	NodeHeader header;
+	if (repair.count >= repair.handle().format.slots[0] || repair.has(id) ||
+		!repair.search().load_node(id, &added, &header))
+		return;
+	added.distance = repair.search().distance_to(added.value);
+	repair.count++;
+}
+
+/* A live twin takes the place of a deleted node, with the edges to it and from it. A search would give the twin only
+ * the few edges of a new node, but an often updated row may have gathered hundreds. Afterwards `repair` has only the
+ * lost nodes without a twin, which `others` holds. */
+void replace_by_twins(Repair &repair, std::span<uint32, LayerSearch::kMaxSlots> others)
+{
+	NeighbourSearch &search = repair.search();
+	uint32 replaced[LayerSearch::kMaxSlots], replaced_count = 0, other_count = 0;
+	for (const uint32 id : std::span(repair.lost, repair.lost_count))
+		(heir_of(search, repair.remainder, id).is_twin ? replaced[replaced_count++] : others[other_count++]) = id;
+	if (replaced_count == 0)
+		return;
+	for (const uint32 id : std::span(replaced, replaced_count)) {
+		uint32 ends[LayerSearch::kMaxSlots] = {id};
+		const bool is_heir = heir_of(search, repair.remainder, id).id == repair.id;
+		for (const uint32 end : std::span(ends, is_heir ? search.copy_ids(id, ends) : 1)) {
+			if (end == kNoNode)
+				continue;
+			if (!repair.remainder.deleted->contains(end))
+				add_if_new(repair, end);
+			else if (const Remainder::Heir heir = heir_of(search, repair.remainder, end); heir.is_twin)
+				add_if_new(repair, heir.id);
+			else if (other_count < repair.handle().format.slots[0] &&
+					 std::ranges::count(others.first(other_count), end) == 0)
+				others[other_count++] = end;
+		}
+	}
+	repair.writer.replace_edges(repair.id, replaced, replaced_count, repair.neighbours + repair.kept_count,
+								repair.count - repair.kept_count);
+	repair.lost = others.data();
+	repair.lost_count = other_count;
+	load_kept(repair);
+}
+
 } /* namespace */
 
 void repair_record(EdgeWriter &writer, Remainder &remainder, uint32 id, const uint32 *lost, uint32 lost_count)
@@ -333,9 +391,13 @@ void repair_record(EdgeWriter &writer, Remainder &remainder, uint32 id, const ui
 	if (!writer.search().begin_at(id, &header, Precision::kRough))
 		return;
 	Repair repair = begin_repair(writer, remainder, id, header.level, lost, lost_count);
+	uint32 others[LayerSearch::kMaxSlots];
+	replace_by_twins(repair, others);
+	if (repair.lost_count == 0)
+		return;
 	NeighbourSearch &search = writer.search();
 	const auto needs_search = [&] {
-		return lost_count > repair.kept_count || are_all_twins(search, {repair.neighbours, repair.kept_count});
+		return repair.lost_count > repair.kept_count || are_all_twins(search, {repair.neighbours, repair.kept_count});
 	};
 	if (search.is_rough() &&
 		(needs_search() || search.is_too_rough(search.value(), {repair.neighbours, repair.count}))) {
@@ -350,7 +412,7 @@ void repair_record(EdgeWriter &writer, Remainder &remainder, uint32 id, const ui
 		add_from_around(repair);
 		add_heirs(repair);
 	}
-	finish_repair(repair, lost_count);
+	finish_repair(repair, repair.lost_count);
 }
 
 void pass_on_edges(EdgeWriter &writer, Remainder &remainder, uint32 deleted, const uint32 *lost, uint32 lost_count)

@@ -17,10 +17,11 @@ struct Remainder {
 	const IdSet *deleted;         /* of all levels */
 	uint32 starts[kMaxLevel + 1]; /* by level: a live record to search from, or kNoNode */
 
-	/* Of deleted nodes met before: the nearest live node that they lead to, or kNoNode. */
+	/* Of deleted nodes met before: a live twin, or else the nearest live node that they lead to, or kNoNode. */
 	struct Heir {
 		uint32 of, id;
 		float distance; /* between them */
+		bool is_twin;
 	};
 	static constexpr uint32 kHeirs = 1 << 16;
 	Heir *heirs; /* kHeirs of them, each in the place that its `of` gives */
