@@ -89,14 +89,22 @@ Milliseconds advance_rounds()
 
 enum class Launch { kStarted, kNothingToStart, kNoServerSlot };
 
-/* A worker for a claimed database would only wait for the claim, and keep a slot meanwhile. */
+bool is_dropped(Oid database)
+{
+	return !std::ranges::binary_search(list_databases(), database, {}, &Database::id);
+}
+
+/* A worker for a claimed database would only wait for the claim, and keep a slot meanwhile. One for a dropped database
+ * would log an error. The catalog is asked only after a claim, because that connects the launcher. */
 Launch launch_worker()
 {
 	Job job = {};
 	Ticket ticket = 0;
+	bool was_claimed = false;
 	with_state([&](SharedState &state) {
 		QueuedJob *queued = state.queue.choose(state.budget, nullptr, clock_now());
 		if (Slot *slot = queued != nullptr ? state.budget.reserve_for_worker(queued->kind, clock_now()) : nullptr) {
+			was_claimed = queued->was_claimed;
 			Queue::assign(*queued, slot->ticket);
 			job = queued->job();
 			ticket = slot->ticket;
@@ -105,9 +113,10 @@ Launch launch_worker()
 	if (ticket == 0)
 		return Launch::kNothingToStart;
 	const bool is_claimed = is_database_claimed(job.database);
+	const bool is_gone = !is_claimed && was_claimed && is_dropped(job.database);
 	BackgroundWorker worker =
 		describe_process(rules_of(job.kind).backend_type, "vecext_worker_main", job.database, ticket);
-	if (!is_claimed && RegisterDynamicBackgroundWorker(&worker, nullptr))
+	if (!is_claimed && !is_gone && RegisterDynamicBackgroundWorker(&worker, nullptr))
 		return Launch::kStarted;
 	with_state([&](SharedState &state) {
 		QueuedJob &queued = *state.queue.job_of(ticket);
@@ -117,8 +126,10 @@ Launch launch_worker()
 			*slot = {};
 		if (is_claimed)
 			state.queue.postpone_database(job.database, clock_now() + kNapForOthers);
+		else if (is_gone)
+			state.queue.forget_database(job.database);
 	});
-	return is_claimed ? Launch::kStarted : Launch::kNoServerSlot;
+	return is_claimed || is_gone ? Launch::kStarted : Launch::kNoServerSlot;
 }
 
 /* Takes back the jobs of workers that never came, as when the postmaster could not fork. */

@@ -86,7 +86,7 @@ bool Queue::add(const Job &job, Milliseconds now)
 	remove_if([&](const QueuedJob &queued) { return is_forgotten(queued, now); });
 	if (count_ == kMostJobs)
 		return make_room(now) && add(job, now);
-	jobs_[count_++] = {job.database, job.index, now, 0, job.kind, 0, job.sweeps, true, false, false};
+	jobs_[count_++] = {job.database, job.index, now, 0, job.kind, 0, job.sweeps, true, false, false, false};
 	return true;
 }
 
@@ -115,7 +115,7 @@ void Queue::fold_into_sweep(QueuedJob &queued)
 	if (place == end)
 		place = std::find_if(jobs_, end, is_folded);
 	if (place->worker == 0)
-		*place = {sweep.database, InvalidOid, rests_until, 0, sweep.kind, 0, true, true, false, false};
+		*place = {sweep.database, InvalidOid, rests_until, 0, sweep.kind, 0, true, true, false, false, false};
 	place->is_wanted = true;
 	remove_if(is_folded);
 }
@@ -197,9 +197,13 @@ void Queue::release(QueuedJob &queued, Release reason, Milliseconds now)
 
 void Queue::postpone_database(Oid database, Milliseconds until)
 {
-	for (QueuedJob &queued : jobs())
-		if (queued.database == database && queued.worker == 0 && queued.rest_left(until) == 0)
+	for (QueuedJob &queued : jobs()) {
+		if (queued.database != database)
+			continue;
+		queued.was_claimed = true;
+		if (queued.worker == 0 && queued.rest_left(until) == 0)
 			queued.rests_until = until;
+	}
 }
 
 void Queue::forget_database(Oid database)

@@ -23,9 +23,10 @@ struct QueuedJob {
 	JobKind kind;
 	uint8 setbacks; /* since its last progress; each makes the next rest four times as long */
 	bool sweeps : 1;
-	bool is_wanted : 1; /* a run is owed that has not begun */
-	bool is_urgent : 1; /* it gets a new worker, which keeps normal priority */
-	bool was_busy : 1;  /* it rests because another session was in its way */
+	bool is_wanted : 1;   /* a run is owed that has not begun */
+	bool is_urgent : 1;   /* it gets a new worker, which keeps normal priority */
+	bool was_busy : 1;    /* it rests because another session was in its way */
+	bool was_claimed : 1; /* its database was, so that may be gone */
 
 	Job job() const { return {kind, database, index, sweeps}; }
 	bool is_waiting() const { return is_wanted && worker == 0; }
@@ -64,6 +65,7 @@ public:
 	/* A job that is still wanted goes to the back, and an urgent one to the front. */
 	void release(QueuedJob &queued, Release reason, Milliseconds now);
 
+	/* For a database that somebody has claimed. */
 	void postpone_database(Oid database, Milliseconds until);
 	/* Its running jobs stay. */
 	void forget_database(Oid database);

@@ -103,6 +103,15 @@ void release_job_at_exit(int code, Datum /*argument*/)
 	});
 }
 
+/* If so, it tells the launcher, which may not look before the database is gone. */
+bool is_own_database_claimed()
+{
+	if (!is_database_claimed(MyDatabaseId))
+		return false;
+	with_state([](SharedState &state) { state.queue.postpone_database(MyDatabaseId, clock_now()); });
+	return true;
+}
+
 /* ---- turns ---- */
 
 /* A sweep leaves out an index that is busy. Whoever uses that index asks for it again. */
@@ -136,6 +145,7 @@ TurnEnd take_turn()
 	StartTransactionCommand();
 	const TurnEnd end = this_worker.job.sweeps ? take_turn_of_sweep(function) : function(this_worker.job);
 	CommitTransactionCommand();
+	pgstat_report_stat(false);
 	pgstat_report_activity(STATE_IDLE, nullptr);
 	this_worker.has_progressed |= end == TurnEnd::kMore;
 	return end;
@@ -146,7 +156,7 @@ void run_jobs()
 	const bool shares_time = !rules_of(this_worker.job.kind).keeps_worker;
 	for (Milliseconds slice_began = clock_now();;) {
 		handle_signals();
-		if (is_database_claimed(MyDatabaseId))
+		if (is_own_database_claimed())
 			return;
 		const TurnEnd end = take_turn();
 		if (this_worker.wants_successor)
@@ -196,7 +206,8 @@ void give_way_if_asked()
 	if (clock_now() - looked_at < kBetweenLooks)
 		return;
 	looked_at = clock_now();
-	if (should_give_way() || (!rules_of(this_worker.job.kind).is_pressing && has_starved_pressing_job()))
+	if (is_own_database_claimed() || should_give_way() ||
+		(!rules_of(this_worker.job.kind).is_pressing && has_starved_pressing_job()))
 		proc_exit(0);
 }
 

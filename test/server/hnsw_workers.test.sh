@@ -67,6 +67,7 @@ for mode in "not preloaded" preloaded; do
 	insert busy beside 1 2000
 	ok "$mode: two indexes of a database are merged side by side" \
 		wait_until 40 prints t sql "SELECT count(*) >= 2 $workers AND datname = 'busy' AND query LIKE 'merging%'"
+	busy_oid=$(sql "SELECT oid FROM pg_database WHERE datname = 'busy'")
 	ok "$mode: the database is dropped beside a worker" dropdb busy
 	dropdb copy
 
@@ -84,6 +85,7 @@ for mode in "not preloaded" preloaded; do
 	sleep 1
 	at_least $(($(refused) - before)) 1 "$mode: a worker is started for a closed database"
 	at_most $(($(refused) - before)) 3 "$mode: once for each request"
+	is "$(grep -c "database $busy_oid does not exist" "$(server_log workers)")" 0 "$mode: none for a dropped one"
 	dropdb closed
 	server_stop workers
 done
