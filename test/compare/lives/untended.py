@@ -20,6 +20,7 @@ SERVERS = {
     "little temporary space": {"maintenance_work_mem": "1MB", "temp_file_limit": "256kB"},
 }
 FIRST_ROWS = ["", "test rows, deleted", "one among NULLs, rolled back", "twenty times as long"]
+DRAFTS = ["", "all equal", "a tenth as long"]  # what the rows have until an update gives them their vectors
 # Launchers and keepers stay while they have nothing to do.
 WORKERS = """SELECT backend_type FROM pg_stat_activity
     WHERE backend_type LIKE 'vecext%' AND backend_type !~ 'launcher|keeper'"""
@@ -53,6 +54,16 @@ class UntendedLife(Life):
         self.values /= np.median(np.linalg.norm(self.values, axis=1))
         if self.first_rows == "twenty times as long":
             self.values[: len(self.values) // 8] *= 20
+        if drafts := choices.pick("drafts", DRAFTS, plain=0.65):
+            self.begin_with_drafts(drafts)
+
+    def begin_with_drafts(self, drafts: str) -> None:
+        self.final_values, is_query = self.values.copy(), self.vectors.is_query
+        if drafts == "all equal":
+            self.values[~is_query] = self.values[is_query][0]
+        else:
+            self.values /= 10
+        self.events.insert(1, self.replace_drafts)
 
     def random_vectors(self, is_long: bool) -> Vectors:
         """Lists let 32,768 rows wait for a worker."""
@@ -198,6 +209,10 @@ class UntendedLife(Life):
                 self.insert_nulls(1600)
             self.wait_for_rest()
         self.load(1)
+
+    def replace_drafts(self) -> None:
+        self.values = self.final_values
+        self.update(np.flatnonzero(self.is_live), self.values[self.is_live])
 
     def change_model(self) -> None:
         self.values = by_another_model(self.random, self.values)
