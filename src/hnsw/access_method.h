@@ -38,6 +38,7 @@ void hnsw_end_scan(IndexScanDesc scan);
 IndexBulkDeleteResult *hnsw_bulk_delete(IndexVacuumInfo *info, IndexBulkDeleteResult *stats,
 										IndexBulkDeleteCallback callback, void *callback_state);
 IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDeleteResult *stats);
+pages::RowSample sample_rows(Relation index, std::span<ItemPointerData> room);
 
 /* cost.cpp */
 void hnsw_cost_estimate(PlannerInfo *root, IndexPath *path, double loop_count, Cost *startup_cost, Cost *total_cost,

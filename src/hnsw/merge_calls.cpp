@@ -125,7 +125,7 @@ workers::TurnEnd merge_in_background(Relation index)
 
 } /* namespace */
 
-const pages::IndexMethod kMethod = {"hnsw", hnsw_build, merge_in_background};
+const pages::IndexMethod kMethod = {"hnsw", hnsw_build, merge_in_background, sample_rows};
 
 } /* namespace vecext::hnsw */
 

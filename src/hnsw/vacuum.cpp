@@ -51,6 +51,7 @@ extern "C" {
 #include "hnsw/recall/schedule.h"
 #include "hnsw/unindexed_marks.h"
 #include "pages/buffer_reuse.h"
+#include "pages/dead_share.h"
 #include "pg/injection.h"
 #include "pg/snapshot_age.h"
 
@@ -580,6 +581,7 @@ IndexBulkDeleteResult *hnsw_bulk_delete(IndexVacuumInfo *info, IndexBulkDeleteRe
 IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDeleteResult *stats)
 {
 	if (info->analyze_only) {
+		pages::call_autovacuum_if_due(info->index, kMethod);
 		measure_after_vacuum(info->index);
 		return stats;
 	}
@@ -606,6 +608,26 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 	IndexFreeSpaceMapVacuum(index);
 	measure_after_vacuum(index);
 	return stats;
+}
+
+/* A node stands for its newest row, because the others take no room. */
+pages::RowSample sample_rows(Relation index, std::span<ItemPointerData> room)
+{
+	constexpr size_t kTriesPerRow = 32;
+	const MetaPage meta = read_meta(index);
+	if (meta.state.entry_point == kNoNode)
+		return {};
+	PageGraph graph;
+	graph.init(index, copy_handle(cached_handle(index, meta), CurrentMemoryContext), CurrentMemoryContext);
+	const BlockNumber blocks = RelationGetNumberOfBlocks(index);
+	size_t count = 0, tries = 0;
+	for (; count < room.size() && tries < kTriesPerRow * room.size(); tries++)
+		graph.visit(random_node(meta.format, blocks, &pg_global_prng_state), [&](ConstNodeRecord record) {
+			if (const NodeHeader &header = record.header(); header.level == 0 && header.row_count > 0)
+				room[count++] = tid_of(header.rows[header.row_count - 1]);
+		});
+	const double slots = static_cast<double>(blocks - 1) * meta.format.slots_per_page[0];
+	return {room.first(count), slots * static_cast<double>(count) / static_cast<double>(tries)};
 }
 
 } /* namespace vecext::hnsw */

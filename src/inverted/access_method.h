@@ -31,6 +31,7 @@ bool inverted_insert(Relation index, Datum *values, bool *isnull, ItemPointer he
 IndexBulkDeleteResult *inverted_bulk_delete(IndexVacuumInfo *info, IndexBulkDeleteResult *stats,
 											IndexBulkDeleteCallback callback, void *callback_state);
 IndexBulkDeleteResult *inverted_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDeleteResult *stats);
+pages::RowSample sample_rows(Relation index, std::span<ItemPointerData> room);
 
 /* placed_pages.cpp */
 pages::PlacedBlocks list_placed_blocks(Relation index);

@@ -11,8 +11,8 @@
 
 namespace vecext::inverted {
 
-const pages::IndexMethod kMethod = {"inverted", inverted_build, merge_in_background, list_placed_blocks,
-									is_placed_page};
+const pages::IndexMethod kMethod = {"inverted",  inverted_build,     merge_in_background,
+									sample_rows, list_placed_blocks, is_placed_page};
 
 namespace {
 

@@ -8,6 +8,7 @@
 #include "inverted/access_method.h"
 
 extern "C" {
+#include "common/pg_prng.h"
 #include "storage/freespace.h"
 }
 
@@ -15,9 +16,11 @@ extern "C" {
 #include "inverted/pages/segment_reader.h"
 #include "inverted/write/free_pages.h"
 #include "inverted/write/merge.h"
+#include "pages/dead_share.h"
 #include "pages/locks.h"
 #include "pg/injection.h"
 #include "pg/snapshot_age.h"
+#include "vecext/postings/statistics.h"
 
 namespace vecext::inverted {
 
@@ -138,8 +141,10 @@ IndexBulkDeleteResult *inverted_bulk_delete(IndexVacuumInfo *info, IndexBulkDele
 
 IndexBulkDeleteResult *inverted_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDeleteResult *stats)
 {
-	if (info->analyze_only)
+	if (info->analyze_only) {
+		pages::call_autovacuum_if_due(info->index, kMethod);
 		return stats;
+	}
 	Relation index = info->index;
 	stats = begin_vacuum_pass(index, stats);
 	free_retired_pages(index);
@@ -158,6 +163,32 @@ IndexBulkDeleteResult *inverted_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkD
 	stats->pages_free = counts.free;
 	end_vacuum_pass(index, stats);
 	return stats;
+}
+
+/* Only segments of dense vectors have their NULLs at the end. The sample is empty if a merge takes a segment away. */
+pages::RowSample sample_rows(Relation index, std::span<ItemPointerData> room)
+{
+	const MetaPage meta = read_meta(index);
+	uint64 stored = 0;
+	for (const Segment &segment : meta.segments.all())
+		stored += segment.documents - segment.nulls;
+	if (!is_dense(meta.kind()) || stored == 0)
+		return {};
+	SegmentReader reader(index, meta);
+	size_t count = 0;
+	for (size_t tries = 0; tries < room.size(); tries++) {
+		uint64 place = pg_prng_uint64_range(&pg_global_prng_state, 0, stored - 1);
+		const Segment *segment = meta.segments.entries;
+		for (; place >= segment->documents - segment->nulls; segment++)
+			place -= segment->documents - segment->nulls;
+		const auto document = static_cast<uint32>(place);
+		postings::RowEntry entry = {};
+		if (!postings::find_rows(reader, *segment, {&document, 1}, &entry).is_ok())
+			return {};
+		if (!entry.is_removed())
+			room[count++] = tid_of(entry.row());
+	}
+	return {room.first(count), static_cast<double>(stored * count) / static_cast<double>(room.size())};
 }
 
 } /* namespace vecext::inverted */

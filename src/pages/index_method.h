@@ -3,6 +3,8 @@
  */
 #pragma once
 
+#include <span>
+
 #include "pg/compat.h"
 
 extern "C" {
@@ -22,11 +24,18 @@ struct PlacedBlocks {
 	BlockNumber operator[](BlockNumber i) const { return blocks != nullptr ? blocks[i] : i; }
 };
 
+struct RowSample {
+	std::span<ItemPointerData> rows;
+	double of_rows; /* an estimate of those that it was drawn from */
+};
+
 struct IndexMethod {
 	const char *name;       /* follows "an" in messages */
 	ambuild_function build; /* identifies its indexes, whatever the catalog calls the method */
 	/* One turn of the worker, which holds kWorkerLock. It does nothing unless a merge is due. */
 	workers::TurnEnd (*merge_in_background)(Relation index);
+	/* Draws merged rows that have a vector and that VACUUM has not removed. It may fill only a part of `room`. */
+	RowSample (*sample_rows)(Relation index, std::span<ItemPointerData> room);
 	/* Both are null if all pages are placed. The first allocates in the current context. The second looks at a page
 	 * without a lock, so its answer is a hint. */
 	PlacedBlocks (*placed_blocks)(Relation index) = nullptr;

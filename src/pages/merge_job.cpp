@@ -9,6 +9,7 @@ extern "C" {
 #include "storage/lmgr.h"
 }
 
+#include "pages/dead_share.h"
 #include "pages/locks.h"
 #include "workers/job.h"
 
@@ -28,16 +29,19 @@ const IndexMethod *method_to_merge(Relation relation)
 	return nullptr;
 }
 
-/* Nothing here looks at rows, so there is no snapshot to hold back VACUUM. A sweep can meet the index's own job. */
+/* It takes no snapshot, which would hold back VACUUM. A sweep can meet the index's own job. */
 workers::TurnEnd take_turn_of_merge(const workers::Job &job)
 {
 	if (!ConditionalLockRelationOid(job.index, RowExclusiveLock))
 		return workers::TurnEnd::kBusy;
 	workers::TurnEnd end = workers::TurnEnd::kDone;
 	Relation index = try_relation_open(job.index, NoLock);
-	if (const IndexMethod *method = method_to_merge(index))
+	if (const IndexMethod *method = method_to_merge(index)) {
 		end = ConditionalLockPage(index, kWorkerLock, ExclusiveLock) ? method->merge_in_background(index)
 																	 : workers::TurnEnd::kBusy;
+		if (end == workers::TurnEnd::kDone)
+			call_autovacuum_if_due(index, *method);
+	}
 	if (index != nullptr)
 		relation_close(index, NoLock);
 	return end;

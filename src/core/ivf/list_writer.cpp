@@ -78,7 +78,8 @@ void ListWriter::add_list(const uint8_t *records, size_t count, ListKind kind)
 		head.mean_square = ordered_dot(mean_, mean_, coder_->padded());
 	}
 	for (size_t first = 0; first < count; first += kBlockSlots)
-		head.error = std::max(head.error, write_block(records + first * stride, std::min<size_t>(count - first, kBlockSlots)));
+		head.error =
+			std::max(head.error, write_block(records + first * stride, std::min<size_t>(count - first, kBlockSlots)));
 	write_head(head);
 	next_block_ += blocks;
 	lists_++;
