@@ -248,13 +248,16 @@ private:
 				list_rows(kind, most);
 	}
 
+	/* Copies of a row come one after the other with equal bounds, and one fine code serves them all. */
 	bool refine(NearEntry &entry)
 	{
-		Estimate estimate = {};
-		if (!segments_[entry.segment]->estimate(entry.document, estimate))
-			return false;
-		counters_->fine_codes++;
-		entry.set_estimate(estimate, deviations_);
+		if (entry.lower != refined_.lower || entry.upper != refined_.upper || entry.segment != refined_.segment) {
+			if (!segments_[entry.segment]->estimate(entry.document, refined_estimate_))
+				return false;
+			counters_->fine_codes++;
+			refined_ = entry;
+		}
+		entry.set_estimate(refined_estimate_, deviations_);
 		entry.is_fine = true;
 		return true;
 	}
@@ -315,6 +318,9 @@ private:
 	ArenaVector<NearEntry> fresh_; /* of the current step */
 	ArenaVector<NearEntry> kept_;  /* after the scan, a heap with the least bound on top */
 	ArenaVector<Leader> leaders_;  /* a heap with the worst on top */
+	NearEntry refined_ = {NAN, NAN,   {},   0,
+						  0,   false, false}; /* the last one whose fine code was read, as it was before */
+	Estimate refined_estimate_ = {};
 	float copy_bound_ = NAN;
 	double copy_distance_ = 0;
 	uint64_t copies_ = 0; /* the last so many rows had both */
