@@ -1,13 +1,15 @@
-/* middle.cpp: see middle.h. */
+/* middle.cpp: see middle.h and vecext/ivf/middle.h. */
 #include "core/ivf/middle.h"
 
 #include <algorithm>
 #include <cmath>
+#include <new>
 #include <string_view>
 #include <unordered_set>
 
 #include "core/ivf/format.h"
 #include "core/quantizer/vectors.h"
+#include "vecext/ivf/middle.h"
 
 namespace vecext::ivf {
 namespace {
@@ -89,6 +91,29 @@ double misfit_of(std::span<const float> rows, std::span<const float> centre, dou
 	const auto count = static_cast<double>(distinct.size());
 	const double mean = sum / count, variance = std::max(squares / count - mean * mean, 0.0);
 	return std::exp(mean - kStandardErrors * std::sqrt(variance / (count - 1)));
+}
+
+Result<double> misfit_of_centre(std::span<const float> rows, std::span<const float> centre) noexcept
+{
+	/* Near copies differ from their own mean by its rounding, and no centre would end that. */
+	constexpr double kRoundingShare = 1e-9, kLeastSquare = 1e-37;
+	try {
+		const double square = ordered_dot(centre.data(), centre.data(), centre.size());
+		return misfit_of(rows, centre, kRoundingShare * square + kLeastSquare);
+	} catch (const std::bad_alloc &) {
+		return Status::error(ErrorKind::kOutOfMemory, "out of memory");
+	}
+}
+
+Result<size_t> keep_usual_rows(std::span<float> rows, size_t dimensions) noexcept
+{
+	try {
+		const std::vector<float> usual = usual_rows(rows, dimensions);
+		std::ranges::copy(usual, rows.begin());
+		return usual.size() / dimensions;
+	} catch (const std::bad_alloc &) {
+		return Status::error(ErrorKind::kOutOfMemory, "out of memory");
+	}
 }
 
 } /* namespace vecext::ivf */

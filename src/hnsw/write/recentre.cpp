@@ -13,47 +13,41 @@ extern "C" {
 #include "hnsw/pages/node_records.h"
 #include "hnsw/pages/value_pages.h"
 #include "pages/merge_room.h"
+#include "pg/error.h"
+#include "vecext/ivf/middle.h"
 
 namespace vecext::hnsw {
 
 namespace {
 
-/* The share of the rows' squared distance from the centre that a new centre would save. At this one, estimates err
- * 2.5 times as much as they need to. A centre that was learned from one usual row has 0.5, and does little harm. */
-constexpr double kMostDisplacement = 0.6;
+/* At this one, estimates err 2.5 times as much as they need to. A centre that was learned from one usual row has 2, and
+ * does little harm. */
+constexpr double kMostMisfit = 2.5;
 
 constexpr uint32 kRowsToJudge = 48, kRowsToLearn = 2048;
 constexpr uint64 kFewestNodes = 256; /* a search of fewer reads them all, whatever their codes are */
 
 /* Values of live nodes, drawn with replacement. */
 struct ValueSample {
-	uint32 count;
-	float *rows;         /* count x dims */
-	float *mean;         /* for cosine, of the rows' directions */
-	double displacement; /* as in quantizer_drift.h */
+	std::span<float> rows; /* for cosine, their directions */
+	double misfit;         /* of the centre */
 };
 
 /* Leaves out few rows, unless most of the file is empty. The same state of an index gives the same sample. */
 ValueSample sample_values(Relation index, const MetaPage &meta, uint32 wanted)
 {
 	constexpr uint32 kTriesPerRow = 64;
-	/* Of a row's squared length. Equal rows differ from their own mean by its rounding, and no centre would end that. */
-	constexpr double kRoundingShare = 1e-9;
 	const IndexFormat &format = meta.format;
 	const IndexHandle *handle = copy_handle(cached_handle(index, meta), CurrentMemoryContext);
 	PageGraph graph;
 	graph.init(index, handle, CurrentMemoryContext);
 	const Size dims = format.dims;
-	ValueSample sample = {0, static_cast<float *>(palloc(sizeof(float) * dims * wanted)),
-						  static_cast<float *>(palloc(sizeof(float) * dims)), 0};
-	auto *sum = static_cast<double *>(palloc0(sizeof(double) * dims));
-	auto *projection = static_cast<float *>(palloc(sizeof(float) * handle->space.padded));
-	auto *projected_sum = static_cast<double *>(palloc0(sizeof(double) * handle->space.padded));
-	double squares = 0;
+	auto *rows = static_cast<float *>(palloc(sizeof(float) * dims * wanted));
+	uint32 count = 0;
 	const BlockNumber blocks = RelationGetNumberOfBlocks(index);
 	pg_prng_state random;
 	pg_prng_seed(&random, meta.state.node_count);
-	for (uint32 i = 0; i < wanted * kTriesPerRow && sample.count < wanted; i++) {
+	for (uint32 i = 0; i < wanted * kTriesPerRow && count < wanted; i++) {
 		CHECK_FOR_INTERRUPTS();
 		NodeHeader header = {};
 		graph.visit(random_node(format, blocks, &random), [&](ConstNodeRecord record) { header = record.header(); });
@@ -61,28 +55,24 @@ ValueSample sample_values(Relation index, const MetaPage &meta, uint32 wanted)
 		const void *value = has_rows ? graph.read_value({header.value_block, header.value_item}, nullptr) : nullptr;
 		if (value == nullptr)
 			continue;
-		float *row = sample.rows + dims * sample.count++;
-		memmove(row, widened(format, value, row), sizeof(float) * dims);
-		const double scale = handle->metric() == Metric::kCosine ? 1.0 / header.norm : 1.0;
-		for (Size d = 0; d < dims; d++)
-			sum[d] += row[d] * scale;
-		squares += kRoundingShare * kernels().norm_squared_f32(row, dims) * scale * scale;
-		handle->space.project({value, header.norm}, projection); /* its offset from the centre, rotated */
-		for (uint32 d = 0; d < handle->space.padded; d++) {
-			projected_sum[d] += projection[d];
-			squares += static_cast<double>(projection[d]) * projection[d];
-		}
+		float *row = rows + dims * count++;
+		const float scale = handle->metric() == Metric::kCosine ? 1 / header.norm : 1;
+		kernels().scale_f32(widened(format, value, row), scale, row, dims);
 	}
-	for (Size d = 0; d < dims; d++)
-		sample.mean[d] = static_cast<float>(sum[d] / Max(sample.count, 1));
-	for (uint32 d = 0; d < handle->space.padded && squares > 0; d++)
-		sample.displacement += projected_sum[d] * projected_sum[d] / (sample.count * squares);
-	return sample;
+	const std::span<float> drawn(rows, dims * count);
+	return {drawn, pg::value_or_raise(ivf::misfit_of_centre(drawn, {handle->space.centre, dims}))};
 }
 
-bool is_misplaced(const ValueSample &sample)
+const float *mean_of_rows(const float *rows, size_t count, size_t dims)
 {
-	return sample.count >= kRowsToJudge / 4 && sample.displacement > kMostDisplacement;
+	auto *sum = static_cast<double *>(palloc0(sizeof(double) * dims));
+	for (size_t i = 0; i < count; i++)
+		for (size_t d = 0; d < dims; d++)
+			sum[d] += rows[i * dims + d];
+	auto *mean = static_cast<float *>(palloc(sizeof(float) * dims));
+	for (size_t d = 0; d < dims; d++)
+		mean[d] = static_cast<float>(sum[d] / static_cast<double>(count));
+	return mean;
 }
 
 /* Other codes need many rows for their training, and an index without vectors cannot encode them again. */
@@ -96,9 +86,12 @@ bool can_change_centre(Relation index, const MetaPage &meta)
 /* The curves describe walks by the old codes, and the copy is made of offsets from the old centre. */
 void publish_centre(Relation index, const MetaPage &before, const ValueSample &sample)
 {
-	const ValueRef centre = write_centre(index, false, sample.mean, before.format.dims);
+	const uint32 dims = before.format.dims;
+	const float *rows = sample.rows.data();
+	const auto count = static_cast<uint32>(pg::value_or_raise(ivf::keep_usual_rows(sample.rows, dims)));
+	const ValueRef centre = write_centre(index, false, mean_of_rows(rows, count, dims), dims);
 	NodeCodeState codes = before.codes;
-	codes.model = write_model(index, false, before.format, codes, sample.rows, sample.count, 1, &codes.model_bytes);
+	codes.model = write_model(index, false, before.format, codes, rows, count, 1, &codes.model_bytes);
 	drop_copy(find_entry(index));
 	change_meta(index, false, [&](MetaPage &meta) {
 		meta.format.feature_flags |= kFeatureRecentred;
@@ -113,8 +106,8 @@ void publish_centre(Relation index, const MetaPage &before, const ValueSample &s
 		free_value(index, before.recentre.former_centre);
 		free_value(index, before.recentre.former_model);
 	}
-	ereport(DEBUG1, (errmsg_internal("hnsw index \"%s\" gets a new centre for a displacement of %.2f",
-									 RelationGetRelationName(index), sample.displacement)));
+	ereport(DEBUG1, (errmsg_internal("hnsw index \"%s\" gets a new centre for a misfit of %.2f",
+									 RelationGetRelationName(index), sample.misfit)));
 }
 
 /* Only the holder of kGraphLock changes records, so those that were listed are still there for the change. */
@@ -196,7 +189,7 @@ bool needs_new_centre(Relation index)
 	if (meta.recentre.next_block != 0)
 		return true;
 	return can_change_centre(index, meta) &&
-		   in_own_memory([&] { return is_misplaced(sample_values(index, meta, kRowsToJudge)); });
+		   in_own_memory([&] { return sample_values(index, meta, kRowsToJudge).misfit > kMostMisfit; });
 }
 
 /* The larger sample has the last word, so a small one that misleads costs no pass. */
@@ -208,7 +201,7 @@ bool recentre_locked(Relation index, TimestampTz until)
 				return false;
 			const uint32 rows = Min(kRowsToLearn, quantizer_training_rows(quantizer_options(meta.format, meta.codes)));
 			const ValueSample sample = sample_values(index, meta, rows);
-			if (!is_misplaced(sample))
+			if (!(sample.misfit > kMostMisfit))
 				return false;
 			publish_centre(index, meta, sample);
 		}
