@@ -86,9 +86,9 @@ SegmentList choose_for_flush(const SegmentList &segments, const SegmentList &cla
 SegmentList choose_for_compaction(const SegmentList &segments, CompactionGoal goal, ValueKind kind)
 {
 	const SegmentList sorted = smallest_first(segments);
-	/* It is rewritten alone, so that the next merge can reuse its pages. */
+	/* It is rewritten alone, so that the next merge can reuse its pages. NULLs take hardly any of them. */
 	for (const Segment &segment : sorted.all())
-		if (is_dense(kind) && segment.dead > segment.documents / kRowsPerDeadRow)
+		if (is_dense(kind) && segment.dead > (segment.documents - segment.nulls) / kRowsPerDeadRow)
 			return {1, {segment}};
 	if (goal == CompactionGoal::kDropDead)
 		return {};
