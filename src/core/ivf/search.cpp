@@ -248,10 +248,10 @@ private:
 				list_rows(kind, most);
 	}
 
-	/* Copies of a row come one after the other with equal bounds, and one fine code serves them all. */
+	/* Copies of a row come one after the other with equal bounds, even from several segments. One fine code serves all. */
 	bool refine(NearEntry &entry)
 	{
-		if (entry.lower != refined_.lower || entry.upper != refined_.upper || entry.segment != refined_.segment) {
+		if (entry.lower != refined_.lower || entry.upper != refined_.upper) {
 			if (!segments_[entry.segment]->estimate(entry.document, refined_estimate_))
 				return false;
 			counters_->fine_codes++;
