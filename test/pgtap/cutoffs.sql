@@ -137,4 +137,11 @@ SELECT doesnt_match(lines_of('EXPLAIN ' || statement), 'Index Not Used', stateme
 	'(COSTS OFF) SELECT id FROM scored ORDER BY d DESC LIMIT 3',
 	$$ANALYZE SELECT lines_of('SELECT id FROM scored ORDER BY d DESC LIMIT 3')$$]) statement;
 
+CREATE FUNCTION plan_by_similarity(tail text) RETURNS text RETURN lines_of('EXPLAIN SELECT id FROM scored ORDER BY 1 - d DESC ' || tail);
+SELECT doesnt_match(plan_by_similarity('LIMIT 3'), 'Index Not Used', 'a similarity fits while each row has a vector');
+INSERT INTO chunk (id, doc) VALUES (0, 0);
+SELECT matches(plan_by_similarity('LIMIT 3'), 'Index Not Used: near lacks the NULL vectors, which come first: add NULLS LAST', 'one NULL ends that');
+SELECT doesnt_match(plan_by_similarity('NULLS LAST LIMIT 3'), 'Index Not Used', 'and the advice helps');
+SELECT matches(lines_of('EXPLAIN SELECT doc FROM scored GROUP BY doc ORDER BY max(1 - d) DESC LIMIT 3'), 'add NULLS LAST', 'groups get it too');
+
 SELECT * FROM finish();

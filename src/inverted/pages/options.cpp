@@ -1,6 +1,7 @@
 /*
  * options.cpp: see options.h.
  */
+#include <algorithm>
 #include <cmath>
 
 #include "inverted/pages/options.h"
@@ -208,7 +209,8 @@ double search_effort(Relation index)
 		inverted_target_recall > 0 || options == nullptr ? inverted_target_recall : options->target_recall;
 	if (target == 0)
 		return inverted_effort;
-	return target < 1 ? 1 / (1 - target) : HUGE_VAL;
+	const double asked = pg::is_set_explicitly("inverted.effort") ? inverted_effort : 0;
+	return target < 1 ? std::max(1 / (1 - target), asked) : HUGE_VAL;
 }
 
 bool serves_cosine(Relation index)

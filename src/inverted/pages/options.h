@@ -39,7 +39,8 @@ std::optional<uint64> option_pending_limit(Relation index);
 uint32 option_lists_per_row(Relation index);
 
 /* A search of dense vectors misses about one in so many of the nearest rows. Infinity asks for an exact search. It
- * follows from inverted.target_recall, the option target_recall or inverted.effort, in that order. */
+ * follows from inverted.target_recall, the option target_recall or inverted.effort, in that order. A greater
+ * inverted.effort that somebody has set counts in any case. */
 double search_effort(Relation index);
 /* Whether the option `normalized` lets an index of dense vectors by inner product serve <=>. */
 bool serves_cosine(Relation index);

@@ -8,7 +8,6 @@
 
 #include "inverted/pages/segment_reader.h"
 #include "inverted/search/retry.h"
-#include "pg/settings.h"
 #include "types/dense_distances.h"
 
 namespace vecext::inverted {
@@ -202,17 +201,10 @@ private:
 	Status pending_status_;
 };
 
-double effort_of_lists(Relation index)
-{
-	constexpr const char *kSetting = "inverted.effort";
-	const double asked = pg::is_set_explicitly(kSetting) ? strtod(GetConfigOption(kSetting, false, false), nullptr) : 0;
-	return std::max(search_effort(index), asked);
-}
-
 DenseSearch::DenseSearch(Relation index, OpclassTraits traits, NullableDatum query, const ShortlistOptions &options,
 						 candidates::Table &table, candidates::SearchStats &stats)
 	: ShortlistSearch(index, options, table, stats), metric_(dense_metric(traits.similarity)), query_(query),
-	  effort_(effort_of_lists(index) * (options.is_filtered ? kEffortUnderFilter : 1)),
+	  effort_(search_effort(index) * (options.is_filtered ? kEffortUnderFilter : 1)),
 	  care_(options.many_fail ? ivf::Care::kRows : ivf::Care::kNone)
 {
 	distance_.fn_addr =

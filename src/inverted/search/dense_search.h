@@ -11,9 +11,6 @@
 
 namespace vecext::inverted {
 
-/* The greater of search_effort() and an inverted.effort that somebody has set. */
-double effort_of_lists(Relation index);
-
 class DenseSearch final : public ShortlistSearch {
 public:
 	DenseSearch(Relation index, OpclassTraits traits, NullableDatum query, const ShortlistOptions &options,

@@ -141,7 +141,7 @@ ExampleSearch::Outcome ExampleSearch::follow(Probe probe, uint64 k)
 {
 	constexpr double kRowsPerEffort = 2;
 	const bool scores_all = probe.vector.isnull && !query_.isnull;
-	const double limit = scores_all ? HUGE_VAL : std::max(kRowsPerEffort * effort_of_lists(index_), 1.0) * k;
+	const double limit = scores_all ? HUGE_VAL : std::max(kRowsPerEffort * search_effort(index_), 1.0) * k;
 	MemoryContextReset(work_context_);
 	MemoryContext caller = MemoryContextSwitchTo(work_context_);
 	ShortlistOptions options = options_;

@@ -66,11 +66,6 @@ bool is_sorted_whole(Path *path)
 	return IsA(path, SortPath);
 }
 
-bool has_join(const PlannerInfo *root)
-{
-	return bms_membership(root->all_baserels) == BMS_MULTIPLE;
-}
-
 bool may_reject_rows(const PlannerInfo *root)
 {
 	const Query *query = root->parse;
@@ -78,7 +73,7 @@ bool may_reject_rows(const PlannerInfo *root)
 	foreach (cell, query->rowMarks)
 		if (lfirst_node(RowMarkClause, cell)->waitPolicy == LockWaitSkip)
 			return true;
-	return has_join(root) || query->distinctClause != NIL || query->groupClause != NIL || query->hasTargetSRFs ||
+	return has_joins(root) || query->distinctClause != NIL || query->groupClause != NIL || query->hasTargetSRFs ||
 		   has_path(root, is_rejecting_search);
 }
 

@@ -142,7 +142,7 @@ Expr *cheap_lookup(const PlannerInfo *root, Node *term)
 }
 
 /* A stable function gives its keys to the planner already, and their statistics are better than the average. */
-TermPlan plan_list_term(PlannerInfo *root, int relid, const ScalarArrayOpExpr *any, Expr *lookup)
+TermPlan plan_list_term(PlannerInfo *root, int relid, const ScalarArrayOpExpr *any)
 {
 	auto *operand = static_cast<Node *>(linitial(any->args));
 	Node *array = estimate_expression_value(root, static_cast<Node *>(lsecond(any->args)));
@@ -151,20 +151,20 @@ TermPlan plan_list_term(PlannerInfo *root, int relid, const ScalarArrayOpExpr *a
 	const double share = scalararraysel(root, &known, false, relid, JOIN_INNER, nullptr);
 	if (IsA(array, Const) && share > 0) {
 		const ArrayType *keys = DatumGetArrayTypeP(castNode(Const, array)->constvalue);
-		return {TermPlan::Kind::kList, share, share / ArrayGetNItems(ARR_NDIM(keys), ARR_DIMS(keys)), lookup};
+		return {TermPlan::Kind::kList, share, share / ArrayGetNItems(ARR_NDIM(keys), ARR_DIMS(keys))};
 	}
 	VariableStatData column;
 	examine_variable(root, operand, relid, &column);
 	const double key_share = var_eq_non_const(&column, any->opno, any->inputcollid, array, true, false);
 	ReleaseVariableStats(column);
-	return {TermPlan::Kind::kList, share, key_share, lookup};
+	return {TermPlan::Kind::kList, share, key_share};
 }
 
 TermPlan plan_other_term(PlannerInfo *root, int relid, Node *term)
 {
 	if (!contain_var_clause(term))
-		return {TermPlan::Kind::kFixed, 0, 0, nullptr};
-	return {TermPlan::Kind::kOnRow, clause_selectivity(root, term, relid, JOIN_INNER, nullptr), 0, nullptr};
+		return {TermPlan::Kind::kFixed, 0, 0};
+	return {TermPlan::Kind::kOnRow, clause_selectivity(root, term, relid, JOIN_INNER, nullptr), 0};
 }
 
 /* Adds the encoded terms to *terms. */
@@ -182,7 +182,7 @@ Expr *with_array_terms(PlannerInfo *root, int relid, Node *condition, List **ter
 		return reinterpret_cast<Expr *>(condition);
 	}
 	ScalarArrayOpExpr *any = as_array_term(condition);
-	*terms = lappend(*terms, encode_term(plan_list_term(root, relid, any, cheap_lookup(root, condition))));
+	*terms = lappend(*terms, encode_term(plan_list_term(root, relid, any), cheap_lookup(root, condition)));
 	return &any->xpr;
 }
 
@@ -248,7 +248,7 @@ ListCondition *implied_list_condition(PlannerInfo *root, const RelOptInfo *rel, 
 		return nullptr;
 	ScalarArrayOpExpr *any = as_array_term(subplan);
 	auto *lookup = reinterpret_cast<Expr *>(makeBoolConst(true, false));
-	List *const terms = list_make1(encode_term(plan_list_term(root, static_cast<int>(rel->relid), any, lookup)));
+	List *const terms = list_make1(encode_term(plan_list_term(root, static_cast<int>(rel->relid), any), lookup));
 	return candidates::create<ListCondition>(ListCondition{implied, &any->xpr, terms});
 }
 

@@ -12,19 +12,14 @@ extern "C" {
 #include "optimizer/pathnode.h"
 }
 
-#include "hnsw/search/sources.h"
 #include "search/plan/cutoff.h"
+#include "search/plan/query_level.h"
 #include "search/plan/rows_wanted.h"
 #include "search/plan/vector_plan.h"
 
 namespace vecext::search {
 
 namespace {
-
-bool has_joins(const PlannerInfo *root)
-{
-	return bms_membership(root->all_baserels) == BMS_MULTIPLE;
-}
 
 /* Of the paths that need no outer row and have no order. */
 Cost cheapest_unordered(const PlannerInfo *root, const RelOptInfo *rel)
@@ -93,7 +88,7 @@ void prefer_counted_lists(PlannerInfo *root, RelOptInfo *rel, Path *search, cons
 {
 	constexpr double kDiscount = 0.9;
 	const SearchGoal &goal = goal_of_path(search);
-	if (goal.ordered || goal.reach > hnsw::kTightShare || has_joins(root) || filter_of_path(search).lists == NIL ||
+	if (goal.ordered || !has_tight_bound(goal) || has_joins(root) || filter_of_path(search).lists == NIL ||
 		search->startup_cost >= disable_cost || rel->pathlist == NIL || has_other_access(root, rel, goal, searches))
 		return;
 	search->total_cost =

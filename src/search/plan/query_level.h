@@ -27,6 +27,11 @@ QueryPlace place_of(const PlannerInfo *root);
 /* Whether a query has a LIMIT other than ALL. A parameter may still turn out to be NULL. */
 bool has_limit(const Query *query);
 
+inline bool has_joins(const PlannerInfo *root)
+{
+	return bms_membership(root->all_baserels) == BMS_MULTIPLE;
+}
+
 /* Whether row-level security keeps rows from the query. */
 bool hides_rows(const PlannerInfo *root);
 

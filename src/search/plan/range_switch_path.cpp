@@ -13,6 +13,7 @@ extern "C" {
 }
 
 #include "search/plan/query_level.h"
+#include "search/plan/reorder_path.h"
 #include "search/plan/rows_wanted.h"
 #include "search/plan/vector_plan.h"
 #include "search/run/range_switch.h"
@@ -64,14 +65,7 @@ bool can_race(PlannerInfo *root, Relids leading)
 Plan *plan_range_switch(PlannerInfo * /*root*/, RelOptInfo * /*rel*/, CustomPath *path, List *columns, List * /*quals*/,
 						List *inputs)
 {
-	CustomScan *scan = makeNode(CustomScan);
-	scan->scan.plan.targetlist = columns;
-	scan->scan.plan.lefttree = static_cast<Plan *>(linitial(inputs));
-	scan->scan.plan.righttree = static_cast<Plan *>(lsecond(inputs));
-	scan->custom_scan_tlist = static_cast<List *>(copyObjectImpl(columns));
-	scan->custom_exprs = static_cast<List *>(copyObjectImpl(path->custom_private));
-	scan->methods = &range_switch_methods;
-	return &scan->scan.plan;
+	return plan_over(inputs, path, columns, NIL, &range_switch_methods);
 }
 
 const CustomPathMethods kRangeSwitchPath = {"Vector Switch", plan_range_switch, nullptr};
@@ -95,19 +89,14 @@ void add_range_switch(PlannerInfo *root, const RelOptInfo *input, RelOptInfo *or
 			streamed = path;
 	if (streamed == nullptr || !reads_first_rows(root))
 		return;
-	CustomPath *custom = makeNode(CustomPath);
-	custom->path = *sorted;
-	custom->path.type = T_CustomPath;
-	custom->path.pathtype = T_CustomScan;
-	custom->path.parent = ordered;
+	CustomPath *custom = path_over(root, ordered, sorted, &kRangeSwitchPath);
 	custom->path.parallel_safe &= streamed->parallel_safe;
 	custom->custom_paths = list_make2(sorted, streamed);
-	custom->custom_private = list_copy(counts_of_limit(root));
+	custom->custom_private = list_copy(custom->custom_private);
 	if (root->parse->limitOption == LIMIT_OPTION_WITH_TIES) /* one more row shows where the ties end */
 		custom->custom_private = lappend(custom->custom_private, makeConst(INT8OID, -1, InvalidOid, sizeof(int64),
 																		   Int64GetDatum(1), false, FLOAT8PASSBYVAL));
 	custom->path.parallel_safe &= is_parallel_safe(root, reinterpret_cast<Node *>(custom->custom_private));
-	custom->methods = &kRangeSwitchPath;
 	ordered->pathlist = list_make1(custom);
 }
 

@@ -77,39 +77,22 @@ void add_group_columns(List *clauses, const List *columns, ReorderPlan *plan)
 	}
 }
 
-Plan *plan_over(const List *inputs, const CustomPath *path, List *columns, const ReorderPlan &plan,
-				const CustomScanMethods *methods)
-{
-	CustomScan *scan = makeNode(CustomScan);
-	scan->scan.plan.targetlist = columns;
-	scan->scan.plan.lefttree = static_cast<Plan *>(linitial(inputs));
-	scan->custom_scan_tlist = static_cast<List *>(copyObjectImpl(columns));
-	scan->custom_exprs = static_cast<List *>(copyObjectImpl(path->custom_private));
-	scan->custom_private = encode_reorder(plan);
-	scan->methods = methods;
-	return &scan->scan.plan;
-}
-
 Plan *plan_reorder(PlannerInfo *root, RelOptInfo *, CustomPath *path, List *columns, List *, List *inputs)
 {
 	const auto *key = linitial_node(PathKey, root->query_pathkeys);
 	const int16 strategy = pg::sorts_ascending(key) ? BTLessStrategyNumber : BTGreaterStrategyNumber;
-	ReorderPlan plan = {
-		.key = column_of_key(key, columns),
-		.sort_operator = get_opfamily_member(key->pk_opfamily, FLOAT8OID, FLOAT8OID, strategy),
-		.nulls_first = key->pk_nulls_first,
-		.keeps_all = root->parse->rowMarks != NIL,
-		.group_columns = NIL,
-		.hash_functions = NIL,
-		.distance = 0,
-	};
+	ReorderPlan plan = {};
+	plan.key = column_of_key(key, columns);
+	plan.sort_operator = get_opfamily_member(key->pk_opfamily, FLOAT8OID, FLOAT8OID, strategy);
+	plan.nulls_first = key->pk_nulls_first;
+	plan.keeps_all = root->parse->rowMarks != NIL;
 	const Query *query = root->parse;
 	if (List *groups = query->distinctClause != NIL ? query->distinctClause : query->groupClause) {
 		plan.group_columns = list_make1_int(plan.key);
 		plan.hash_functions = list_make1_oid(F_HASHFLOAT8);
 		add_group_columns(groups, columns, &plan);
 	}
-	return plan_over(inputs, path, columns, plan, &reorder_methods);
+	return plan_over(inputs, path, columns, encode_reorder(plan), &reorder_methods);
 }
 
 Plan *plan_cutoff(PlannerInfo *root, RelOptInfo *, CustomPath *path, List *columns, List *, List *inputs)
@@ -122,14 +105,15 @@ Plan *plan_cutoff(PlannerInfo *root, RelOptInfo *, CustomPath *path, List *colum
 	plan.sort_operator = cutoff.sort_operator;
 	add_group_columns(cutoff.groups, columns, &plan);
 	plan.keeps_all = cutoff.groups != NIL && plan.group_columns == NIL;
-	return plan_over(inputs, path, columns, plan, &cutoff_methods);
+	return plan_over(inputs, path, columns, encode_reorder(plan), &cutoff_methods);
 }
 
 const CustomPathMethods reorder_path_methods = {"Vector Reorder", plan_reorder, nullptr};
 const CustomPathMethods cutoff_path_methods = {"Vector Cutoff", plan_cutoff, nullptr};
 
-/* It costs what its input does: the paths above have their costs already. */
-Path *path_over(PlannerInfo *root, RelOptInfo *upper_rel, Path *input, const CustomPathMethods *methods)
+} /* namespace */
+
+CustomPath *path_over(PlannerInfo *root, RelOptInfo *upper_rel, Path *input, const CustomPathMethods *methods)
 {
 	CustomPath *custom = makeNode(CustomPath);
 	custom->path = *input;
@@ -140,10 +124,22 @@ Path *path_over(PlannerInfo *root, RelOptInfo *upper_rel, Path *input, const Cus
 	custom->custom_paths = list_make1(input);
 	custom->custom_private = counts_of_limit(root);
 	custom->methods = methods;
-	return &custom->path;
+	return custom;
 }
 
-} /* namespace */
+Plan *plan_over(const List *inputs, const CustomPath *path, List *columns, List *encoded,
+				const CustomScanMethods *methods)
+{
+	CustomScan *scan = makeNode(CustomScan);
+	scan->scan.plan.targetlist = columns;
+	scan->scan.plan.lefttree = static_cast<Plan *>(linitial(inputs));
+	scan->scan.plan.righttree = list_length(inputs) > 1 ? static_cast<Plan *>(lsecond(inputs)) : nullptr;
+	scan->custom_scan_tlist = static_cast<List *>(copyObjectImpl(columns));
+	scan->custom_exprs = static_cast<List *>(copyObjectImpl(path->custom_private));
+	scan->custom_private = encoded;
+	scan->methods = methods;
+	return &scan->scan.plan;
+}
 
 Path *with_reorder(PlannerInfo *root, RelOptInfo *final_rel, Path *path)
 {
@@ -158,7 +154,7 @@ Path *with_reorder(PlannerInfo *root, RelOptInfo *final_rel, Path *path)
 	const List *order = (*place)->pathkeys;
 	if (!sorts_all && list_length(order) == 1 && linitial(order) == linitial(root->query_pathkeys) &&
 		!has_reorder(path))
-		*place = path_over(root, final_rel, *place, &reorder_path_methods);
+		*place = &path_over(root, final_rel, *place, &reorder_path_methods)->path;
 	return path;
 }
 
@@ -177,7 +173,7 @@ Path *make_cutoff_path(PlannerInfo *root, RelOptInfo *upper_rel, Path *input, do
 	if (cutoff.key != nullptr)
 		add_new_column_to_pathtarget(columns, cutoff.key);
 	input = &create_projection_path(root, input->parent, input, columns)->path;
-	Path *path = path_over(root, upper_rel, input, &cutoff_path_methods);
+	Path *path = &path_over(root, upper_rel, input, &cutoff_path_methods)->path;
 	path->pathkeys = NIL; /* rows may be late */
 	path->parallel_safe &= is_parallel_safe(root, reinterpret_cast<Node *>(cutoff.counts));
 	path->rows = clamp_row_est(input->rows * share);

@@ -14,6 +14,7 @@ extern "C" {
 #include "search/plan/rows_wanted.h"
 #include "hnsw/access_method.h"
 #include "hnsw/cost.h"
+#include "hnsw/search/sources.h"
 #include "inverted/access_method.h"
 #include "inverted/pages/options.h"
 #include "inverted/search/cost.h"
@@ -62,6 +63,11 @@ bool has_own_limit(const PlannerInfo *root, const SearchGoal &goal)
 }
 
 } /* namespace */
+
+bool has_tight_bound(const SearchGoal &goal)
+{
+	return goal.ranged && goal.reach <= hnsw::kTightShare;
+}
 
 bool is_hnsw(const IndexOptInfo *index)
 {

@@ -30,6 +30,9 @@ struct SearchGoal {
 	Expr *overlap_operand;
 };
 
+/* Whether no sample has shown a row within its bound. Its `reach` is then only a guess. */
+bool has_tight_bound(const SearchGoal &goal);
+
 bool is_hnsw(const IndexOptInfo *index);
 bool is_hnsw_method(Oid access_method);
 /* False for an index that does not exist, like those that some extensions only imagine. */

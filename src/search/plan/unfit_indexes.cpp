@@ -11,7 +11,9 @@ extern "C" {
 #include "utils/lsyscache.h"
 }
 
+#include "hnsw/pages/pages.h"
 #include "pg/explain.h"
+#include "search/plan/query_level.h"
 #include "search/plan/search_goal.h"
 
 namespace vecext::search {
@@ -49,6 +51,19 @@ const char *why_unfit(PlannerInfo *root, const RelOptInfo *rel, Expr *value, boo
 	return reason;
 }
 
+bool lacks_reason(const PlannerInfo *root)
+{
+	return root->planner_cxt == unfit_indexes.planner && root->query_pathkeys != NIL &&
+		   linitial(root->query_pathkeys) != unfit_indexes.key;
+}
+
+void add_reason(const PlannerInfo *root, const char *reason)
+{
+	unfit_indexes.key = linitial_node(PathKey, root->query_pathkeys);
+	unfit_indexes.reasons =
+		unfit_indexes.reasons != nullptr ? psprintf("%s; %s", unfit_indexes.reasons, reason) : reason;
+}
+
 } /* namespace */
 
 /* COSTS OFF asks for output that tests can compare. */
@@ -71,20 +86,27 @@ void explain_with_unfit_indexes(ExplainState *es, void (*explain)(void *), void 
 
 void note_unfit_index(PlannerInfo *root, const RelOptInfo *rel)
 {
-	if (root->planner_cxt != unfit_indexes.planner || root->query_pathkeys == NIL ||
-		linitial(root->query_pathkeys) == unfit_indexes.key)
+	if (!lacks_reason(root))
 		return;
 	const auto *key = linitial_node(PathKey, root->query_pathkeys);
-	const char *reason = nullptr;
 	pg::find_class_member(key->pk_eclass, rel, [&](Expr *value) {
-		reason = why_unfit(root, rel, value, pg::sorts_ascending(key));
+		const char *reason = why_unfit(root, rel, value, pg::sorts_ascending(key));
+		if (reason != nullptr)
+			add_reason(root, reason);
 		return reason != nullptr;
 	});
-	if (reason == nullptr)
+}
+
+/* The row may be one that a policy hides. */
+void note_null_rows(PlannerInfo *root, const IndexOptInfo *index)
+{
+	if (!lacks_reason(root) || !is_hnsw(index) || hides_rows(root))
 		return;
-	unfit_indexes.key = key;
-	unfit_indexes.reasons =
-		unfit_indexes.reasons != nullptr ? psprintf("%s; %s", unfit_indexes.reasons, reason) : reason;
+	Relation graph = index_open(index->indexoid, NoLock); /* the planner holds a lock */
+	if (hnsw::read_meta(graph).state.unindexed & hnsw::kUnindexedNull)
+		add_reason(root, psprintf("%s lacks the NULL vectors, which come first: add NULLS LAST",
+								  quote_identifier(RelationGetRelationName(graph))));
+	index_close(graph, NoLock);
 }
 
 } /* namespace vecext::search */

@@ -29,6 +29,7 @@ extern "C" {
 #include "search/plan/missed_rows.h"
 #include "search/plan/no_sort.h"
 #include "search/plan/parallel_lateral.h"
+#include "search/plan/query_level.h"
 #include "search/plan/range_estimate.h"
 #include "search/plan/rows_wanted.h"
 #include "search/plan/shared_conditions.h"
@@ -177,7 +178,7 @@ bool ends_nearest(const PlannerInfo *root, const List *orders, const SearchGoal 
 	ListCell *cell;
 	foreach (cell, orders)
 		if (goal_at(cell)->condition == range.condition && !goal_at(cell)->two_queries)
-			return bms_membership(root->all_baserels) == BMS_SINGLETON;
+			return !has_joins(root);
 	return false;
 }
 
@@ -190,7 +191,7 @@ double share_of_range(PlannerInfo *root, const SearchGoal &goal, const List *nea
 	const double share = estimate_share(root, goal.range);
 	if (share > 0 || nearest != NIL || plan_cache_mode == PLAN_CACHE_MODE_FORCE_GENERIC_PLAN)
 		return share;
-	if (bms_membership(root->all_baserels) == BMS_MULTIPLE || (root->query_pathkeys != NIL && root->tuple_fraction > 0))
+	if (has_joins(root) || (root->query_pathkeys != NIL && root->tuple_fraction > 0))
 		note_risk_of_bound(root, goal.range);
 	return hnsw::kTightShare;
 }
@@ -414,7 +415,7 @@ void define_filtered_scan()
 					   "How the node Vector Search goes about a filter.",
 					   "\"auto\" chooses by cost; the others are for tests and measurements.", &filter_strategy,
 					   kChooseStrategy, strategy_choices, PGC_USERSET, 0, nullptr, nullptr, nullptr);
-	register_vector_scan();
+	RegisterCustomScanMethods(&vector_scan_methods);
 	RegisterCustomScanMethods(&count_scan_methods);
 	RegisterCustomScanMethods(&reorder_methods);
 	RegisterCustomScanMethods(&cutoff_methods);

@@ -22,6 +22,7 @@ extern "C" {
 #include "search/plan/list_conditions.h"
 #include "search/plan/query_level.h"
 #include "search/plan/rows_wanted.h"
+#include "search/plan/unfit_indexes.h"
 #include "search/run/vector_scan.h"
 
 namespace vecext::search {
@@ -161,6 +162,7 @@ bool serves_exists(const PlannerInfo *root, const SearchGoal &goal)
 
 FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &paths, List *tested)
 {
+	constexpr double kRowsInTightRange = 50; /* however large the table is */
 	const RelOptInfo *rel = goal.form.index->rel;
 	const double nodes = index_rows(root, rel, goal.form.index);
 	QualCost filter;
@@ -172,7 +174,7 @@ FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const Fi
 		.rows = std::max(rel->tuples, 1.0),
 		.pages = std::max<double>(rel->pages, 1),
 		.nodes = nodes,
-		.reach = nodes * goal.reach,
+		.reach = std::min(nodes * goal.reach, has_tight_bound(goal) ? kRowsInTightRange : nodes),
 		.matches = matches_of(root, goal, tested),
 		.members = bitmap_rows(rel, paths.bitmap),
 		.operators = cpu_operator_cost > 0 ? filter.per_tuple / cpu_operator_cost : 0,
@@ -366,6 +368,8 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 		.matches_without_lists = filter.lists != NIL ? matches_of(root, goal, without_lists(filter.lists, tested)) : 0,
 		.spec = spec_of(root, rel, goal),
 	};
+	if (facts.spec.unindexed & candidates::kNullRows)
+		note_null_rows(root, goal.form.index);
 	scan->custom_private =
 		encode_plan({facts, tests_of(goal, on_rows, order, custom_plans), bypassable_quals(filter, quals.quals),
 					 key_terms_of(quals, path->custom_paths)});

@@ -13,6 +13,7 @@ extern "C" {
 
 #include "inverted/search/sources.h"
 #include "pg/heap_reader.h"
+#include "search/run/custom_node.h"
 
 namespace vecext::search {
 
@@ -140,16 +141,8 @@ const CustomExecMethods count_exec_methods = [] {
 	return methods;
 }();
 
-Node *create_count_state(CustomScan *)
-{
-	auto *state = static_cast<CountScanState *>(palloc0(sizeof(CountScanState)));
-	NodeSetTag(&state->css, T_CustomScanState);
-	state->css.methods = &count_exec_methods;
-	return reinterpret_cast<Node *>(state);
-}
-
 } /* namespace */
 
-const CustomScanMethods count_scan_methods = {"Match Count", create_count_state};
+const CustomScanMethods count_scan_methods = {"Match Count", create_state<CountScanState, count_exec_methods>};
 
 } /* namespace vecext::search */

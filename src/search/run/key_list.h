@@ -39,8 +39,10 @@ public:
 	double length() const;
 	/* Of fetching up to `most` keys, in lookups. It is 0 if all are fetched, or if there is no lookup. */
 	double fetch_cost(double most) const;
+	/* Whether it still looks its keys up one by one. */
+	bool lacks_keys() const { return fetch_cost(1) > 0; }
 	/* Whether rows pass that a join will drop, because its keys are not fetched yet. */
-	bool lets_all_pass() const { return lets_all_pass_ && fetch_cost(1) > 0; }
+	bool lets_all_pass() const { return lets_all_pass_ && lacks_keys(); }
 	/* The distinct keys other than NULL. The array is valid until they are forgotten. */
 	Datum array();
 

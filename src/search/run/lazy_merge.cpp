@@ -122,37 +122,19 @@ void make_lazy(MergeAppendState *node)
 	keep_memory_of_statement(node->ms_nplans);
 }
 
-void find_merges(PlanState *node)
+bool find_merges(PlanState *node, void *context)
 {
-	if (node == nullptr)
-		return;
-	check_stack_depth();
-	find_merges(outerPlanState(node));
-	find_merges(innerPlanState(node));
-	if (IsA(node, MergeAppendState)) {
+	if (IsA(node, MergeAppendState))
 		make_lazy(castNode(MergeAppendState, node));
-		std::ranges::for_each(children_of(castNode(MergeAppendState, node)), find_merges);
-	} else if (IsA(node, AppendState)) {
-		std::for_each_n(castNode(AppendState, node)->appendplans, castNode(AppendState, node)->as_nplans, find_merges);
-	} else if (IsA(node, SubqueryScanState)) {
-		find_merges(castNode(SubqueryScanState, node)->subplan);
-	} else if (IsA(node, CustomScanState)) {
-		ListCell *cell;
-		foreach (cell, castNode(CustomScanState, node)->custom_ps)
-			find_merges(static_cast<PlanState *>(lfirst(cell)));
-	}
+	return pg::walk_plan_state(node, find_merges, context);
 }
 
 } /* namespace */
 
 void make_merges_lazy(QueryDesc *query)
 {
-	if (list_length(query->plannedstmt->rtable) < kFewestMerged || query->estate == nullptr)
-		return;
-	find_merges(query->planstate);
-	ListCell *cell;
-	foreach (cell, query->estate->es_subplanstates)
-		find_merges(static_cast<PlanState *>(lfirst(cell)));
+	if (list_length(query->plannedstmt->rtable) >= kFewestMerged && query->estate != nullptr)
+		find_merges(query->planstate, nullptr);
 }
 
 } /* namespace vecext::search */

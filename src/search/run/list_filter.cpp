@@ -11,7 +11,7 @@
 #include "search/run/list_filter.h"
 
 #include "candidates/source.h"
-#include "search/run/plan_numbers.h"
+#include "search/run/custom_node.h"
 
 namespace vecext::search {
 
@@ -42,12 +42,6 @@ struct TiedKey {
 	KeyList *list; /* if not null, it replaces `value` */
 	ExprState *value;
 };
-
-TermPlan decode_term(const List *term)
-{
-	return {static_cast<TermPlan::Kind>(number_at(term, 0)), number_at(term, 1), number_at(term, 2),
-			static_cast<Expr *>(lfourth(term))};
-}
 
 FilterNode &filter_node_at(const ListCell *cell)
 {
@@ -197,10 +191,9 @@ std::span<PlanState *> parts_of_bitmap(PlanState *bitmap)
 	return std::span(castNode(BitmapOrState, bitmap)->bitmapplans, castNode(BitmapOrState, bitmap)->nplans);
 }
 
-List *encode_term(const TermPlan &term)
+List *encode_term(const TermPlan &term, Expr *lookup)
 {
-	return list_make4(make_number(static_cast<double>(term.kind)), make_number(term.share), make_number(term.key_share),
-					  term.lookup);
+	return list_make2(make_bytes(term), lookup);
 }
 
 List *branches_of(const void *condition)
@@ -235,10 +228,12 @@ FilterNode *ListFilter::compile(Expr *condition, const List *terms, int *next)
 	}
 	if (node->branches != NIL)
 		return node;
-	node->term = decode_term(list_nth_node(List, terms, (*next)++));
+	const List *encoded = list_nth_node(List, terms, (*next)++);
+	node->term = bytes_at<TermPlan>(encoded, 0);
 	node->is_fixed = node->term.kind == TermPlan::Kind::kFixed;
 	if (node->term.kind == TermPlan::Kind::kList)
-		node->keys = candidates::create<KeyList>(castNode(ScalarArrayOpExpr, condition), node->term.lookup, scan_);
+		node->keys = candidates::create<KeyList>(castNode(ScalarArrayOpExpr, condition),
+												 static_cast<Expr *>(lsecond(encoded)), scan_);
 	else
 		node->test = ExecInitQual(list_make1(condition), scan_);
 	terms_ = lappend(terms_, node);
@@ -307,20 +302,11 @@ bool ListFilter::rescan() const
 	return withheld_keys;
 }
 
-bool ListFilter::lets_all_pass() const
+bool ListFilter::has_list_that(bool (KeyList::*holds)() const) const
 {
 	ListCell *cell;
 	foreach (cell, terms_)
-		if (const KeyList *keys = filter_node_at(cell).keys; keys != nullptr && keys->lets_all_pass())
-			return true;
-	return false;
-}
-
-bool ListFilter::lacks_keys() const
-{
-	ListCell *cell;
-	foreach (cell, terms_)
-		if (const KeyList *keys = filter_node_at(cell).keys; keys != nullptr && keys->fetch_cost(1) > 0)
+		if (const KeyList *keys = filter_node_at(cell).keys; keys != nullptr && (keys->*holds)())
 			return true;
 	return false;
 }

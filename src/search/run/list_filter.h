@@ -27,11 +27,10 @@ struct TermPlan {
 	Kind kind;
 	double share;     /* of the rows that pass, as the planner expected */
 	double key_share; /* kList: of the rows that have one key */
-	Expr *lookup;     /* kList: see KeyList; may be null */
 };
 
-/* For custom_exprs. */
-List *encode_term(const TermPlan &term);
+/* For custom_exprs. A list may have a lookup; see KeyList. */
+List *encode_term(const TermPlan &term, Expr *lookup = nullptr);
 
 /* The arguments of AND or OR. Empty for a term. */
 List *branches_of(const void *condition);
@@ -64,10 +63,7 @@ public:
 	void supply_keys(const List *bitmaps, const List *key_terms);
 	/* True if a bitmap has left out keys because of a fixed term. That term may have changed. */
 	bool rescan() const;
-	/* See KeyList. */
-	bool lets_all_pass() const;
-	/* Whether a list still looks its keys up one by one. */
-	bool lacks_keys() const;
+	bool has_list_that(bool (KeyList::*holds)() const) const;
 
 	/* The rest may fetch lists and evaluate fixed terms. */
 

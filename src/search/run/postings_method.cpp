@@ -5,16 +5,27 @@
  * strategy can take over from another at any row: it starts from the nearest and skips those that were returned.
  */
 #include <algorithm>
+#include <cmath>
 
+#include "inverted/search/sources.h"
 #include "search/run/exact_search.h"
 #include "search/run/explain_lines.h"
 #include "search/run/filtered_search.h"
-#include "search/run/postings_scope.h"
 #include "search/run/race.h"
 
 namespace vecext::search {
 
 namespace {
+
+/* "score > 0" must not read all the rows that score exactly 0. */
+double farthest_passing(const ScanQuery &query, postings::Similarity similarity)
+{
+	const SearchSpec &spec = query.spec;
+	const double limit = max_distance_of(query), disjoint = similarity == postings::Similarity::kCosine ? 1 : 0;
+	const bool ends_at_disjoint =
+		std::isfinite(limit) && spec.strict && spec.scale * disjoint + spec.offset == query.bound;
+	return ends_at_disjoint ? std::nextafter(disjoint, -1.0) : limit;
+}
 
 class PostingsMethod final : public SearchMethod, candidates::Budget {
 public:
@@ -36,19 +47,16 @@ private:
 
 	FilteredSearch &search_;
 	inverted::CandidateStream *stream_ = nullptr; /* in the query's context */
-	PostingsScope scope_ = {};
 };
 
 WalkOffer PostingsMethod::prepare()
 {
 	constexpr double kRowsWithoutLimit = 100;
 	const ScanQuery &query = search_.query;
-	if (!query.begun) {
+	if (!query.begun)
 		stream_ = inverted::CandidateStream::open(
 			search_.plan.index, search_.table->snapshot, {query.value, query.is_null},
 			query.has_overlap ? &query.overlap.value : nullptr, search_.stats, search_.plan.guarded);
-		scope_ = scope_of(query, *stream_);
-	}
 	const FilterEstimates &estimates = query.estimates;
 	const double limit = estimates.read > 0 ? std::min(estimates.limit, estimates.read) : estimates.limit;
 	const double sought = (limit > 0 ? limit : kRowsWithoutLimit) + search_.returned.keys.size();
@@ -59,12 +67,14 @@ candidates::Stop PostingsMethod::walk()
 {
 	constexpr uint32 kTogether = inverted::PostingsSource::kMostTogether;
 	const SearchPlan &plan = search_.plan;
+	const ScanQuery &query = search_.query;
 	const Chooser &chooser = search_.race->chooser;
 	/* plan.filter lacks &&, which measuring tests in passing. Under row-level security all conditions keep their order. */
-	const bool tests_overlap = search_.query.has_overlap && (!scope_.overlap_is_query || plan.guarded);
+	const bool tests_overlap =
+		query.has_overlap && (stream_->operand() != inverted::OverlapOperand::kAllTerms || plan.guarded);
 	search_.table->set_filter(plan.filter, tests_overlap ? plan.quals : plan.filter);
 	postings::SearchOptions options;
-	options.max_distance = scope_.max_distance;
+	options.max_distance = farthest_passing(query, stream_->similarity());
 	if (search_.strategy == Strategy::kSteered) {
 		options.context = search_.table;
 		options.accept = [](void *table, postings::Row row) {
@@ -77,7 +87,10 @@ candidates::Stop PostingsMethod::walk()
 	const double fetched = std::max(passed * options.accepted_share, sought);
 	options.wanted = static_cast<uint64>(std::min<double>(fetched, kMaxSought));
 	stream_->start(options);
-	if ((scope_.needs_null_early && stream_->may_have_null()) || (scope_.needs_nan_early && stream_->may_have_nan()))
+	/* The stream gives NULL and NaN last. NaN is greater than all numbers, so it passes "similarity > bound". */
+	const bool needs_null = (query.spec.unindexed & candidates::kNullRows) != 0;
+	const bool needs_nan = std::isfinite(options.max_distance) ? query.spec.scale < 0 : query.spec.nan_first;
+	if (!query.is_null && ((needs_null && stream_->may_have_null()) || (needs_nan && stream_->may_have_nan())))
 		return candidates::Stop::kIncomplete;
 	search_.stats.searches++;
 	const uint32 batch_rows = fetched > 2 * kTogether ? kTogether : 1;

@@ -35,7 +35,7 @@ FilterEstimates estimates_for_today(const FilteredSearch &search)
 
 Race::Race(FilteredSearch &search)
 	: chooser(estimates_for_today(search), *this), search_(search), before_(search.stats),
-	  lacks_keys_(search.bitmap.lists->lacks_keys())
+	  lacks_keys_(search.bitmap.lists->has_list_that(&KeyList::lacks_keys))
 {
 	pg_prng_seed(&search.table->random, 0);
 }
@@ -78,7 +78,7 @@ bool Race::is_spent(const candidates::Effort &effort)
 {
 	const Situation &situation = chooser.situation();
 	const PlanBitmap &bitmap = search_.bitmap;
-	if (lacks_keys_ && bitmap.plans != NIL && !bitmap.lists->lacks_keys()) {
+	if (lacks_keys_ && bitmap.plans != NIL && !bitmap.lists->has_list_that(&KeyList::lacks_keys)) {
 		lacks_keys_ = false;
 		chooser.expect_members(
 			bitmap.lists->size_of(static_cast<PlanState *>(linitial(bitmap.plans)), search_.query.estimates.rows)
@@ -114,13 +114,10 @@ bool Race::confirms_far_matches(double met, double matches)
 {
 	constexpr double kLeastDraws = 96, kMetPerDraw = 4;
 	const double draws = std::max(met / kMetPerDraw, kLeastDraws), nearest = draws * met / chooser.known().rows;
-	FilteredTable &table = *search_.table;
 	Assert(search_.plan.quals != nullptr);
 	Sample sample;
 	for (int i = 0; i < draws; i++) {
-		CHECK_FOR_INTERRUPTS();
-		if (table.draw_row(static_cast<BlockNumber>(chooser.known().pages)))
-			sample.add(table.passes(search_.plan.quals, table.probe));
+		test_random_row(sample, false);
 		if (sample.drawn - sample.hits > nearest + 3 * std::sqrt(nearest) + 1 &&
 			sample.hits * met >= matches * (draws - i - 1 + sample.drawn))
 			return true;
@@ -174,15 +171,18 @@ bool Race::draw_member()
 }
 
 /* Such a row may lie outside of the index, so no condition is skipped. */
-void Race::draw(Sample &sample)
+void Race::test_random_row(Sample &sample, bool of_bitmap)
 {
 	CHECK_FOR_INTERRUPTS();
-	if (search_.bitmap.lists->lets_all_pass())
-		return;
 	FilteredTable &table = *search_.table;
-	if (search_.bitmap.members != nullptr ? draw_member()
-										  : table.draw_row(static_cast<BlockNumber>(chooser.known().pages)))
+	if (of_bitmap ? draw_member() : table.draw_row(static_cast<BlockNumber>(chooser.known().pages)))
 		sample.add(table.passes(search_.plan.quals, table.probe));
+}
+
+void Race::draw(Sample &sample)
+{
+	if (!search_.bitmap.lists->has_list_that(&KeyList::lets_all_pass))
+		test_random_row(sample, search_.bitmap.members != nullptr);
 }
 
 } /* namespace vecext::search */

@@ -30,6 +30,7 @@ private:
 	void draw(Sample &sample) override;
 	double work(const candidates::IndexCosts &index, double fetch) const;
 	bool draw_member();
+	void test_random_row(Sample &sample, bool of_bitmap);
 
 	FilteredSearch &search_;
 	candidates::SearchStats before_; /* the query */

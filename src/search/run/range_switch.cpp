@@ -11,6 +11,7 @@ extern "C" {
 #include "utils/tuplestore.h"
 }
 
+#include "search/run/custom_node.h"
 #include "search/run/reorder.h"
 
 namespace vecext::search {
@@ -221,16 +222,9 @@ constexpr CustomExecMethods kRangeSwitchExecution = [] {
 	return methods;
 }();
 
-Node *create_range_switch(CustomScan * /*plan*/)
-{
-	auto *state = static_cast<RangeSwitchState *>(palloc0(sizeof(RangeSwitchState)));
-	NodeSetTag(state, T_CustomScanState);
-	state->css.methods = &kRangeSwitchExecution;
-	return reinterpret_cast<Node *>(state);
-}
-
 } /* namespace */
 
-const CustomScanMethods range_switch_methods = {kRangeSwitchExecution.CustomName, create_range_switch};
+const CustomScanMethods range_switch_methods = {kRangeSwitchExecution.CustomName,
+												create_state<RangeSwitchState, kRangeSwitchExecution>};
 
 } /* namespace vecext::search */

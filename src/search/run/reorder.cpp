@@ -17,6 +17,8 @@ extern "C" {
 #include "utils/tuplestore.h"
 }
 
+#include "search/run/custom_node.h"
+
 namespace vecext::search {
 
 namespace {
@@ -40,20 +42,6 @@ struct ReorderState {
 	HTAB *groups;   /* the hashes of those that are counted; null until there is one */
 };
 static_assert(FLOAT8PASSBYVAL, "last_key outlives its row");
-
-ReorderPlan decode_reorder(const List *encoded)
-{
-	const auto *numbers = static_cast<const List *>(linitial(encoded));
-	return {
-		.key = static_cast<AttrNumber>(linitial_int(numbers)),
-		.sort_operator = static_cast<Oid>(lsecond_int(numbers)),
-		.nulls_first = lthird_int(numbers) != 0,
-		.keeps_all = lfourth_int(numbers) != 0,
-		.group_columns = static_cast<List *>(lsecond(encoded)),
-		.hash_functions = static_cast<List *>(lthird(encoded)),
-		.distance = static_cast<AttrNumber>(llast_int(numbers)),
-	};
-}
 
 /* A plan that has ended must not be asked again. */
 TupleTableSlot *next_input(ReorderState &state)
@@ -218,7 +206,8 @@ void begin_reorder(CustomScanState *node, EState *estate, int flags)
 	auto &state = *reinterpret_cast<ReorderState *>(node);
 	const auto *plan = castNode(CustomScan, node->ss.ps.plan);
 	outerPlanState(node) = ExecInitNode(outerPlan(plan), estate, flags);
-	state.plan = decode_reorder(plan->custom_private);
+	state.plan = {bytes_at<ReorderKey>(plan->custom_private, 0), lsecond_node(List, plan->custom_private),
+				  lthird_node(List, plan->custom_private)};
 	state.counts = ExecInitExprList(plan->custom_exprs, &node->ss.ps);
 	state.stored = ExecInitExtraTupleSlot(estate, ExecGetResultType(outerPlanState(node)), &TTSOpsMinimalTuple);
 	state.order.ssup_cxt = CurrentMemoryContext;
@@ -269,18 +258,10 @@ constexpr CustomExecMethods execution_by(const char *name, TupleTableSlot *(*exe
 constexpr CustomExecMethods kReorderExecution = execution_by("Vector Reorder", exec_reorder);
 constexpr CustomExecMethods kCutoffExecution = execution_by("Vector Cutoff", exec_cutoff);
 
-Node *create_reorder(CustomScan *plan)
-{
-	auto *state = static_cast<ReorderState *>(palloc0(sizeof(ReorderState)));
-	NodeSetTag(state, T_CustomScanState);
-	state->css.methods = plan->methods == &cutoff_methods ? &kCutoffExecution : &kReorderExecution;
-	return reinterpret_cast<Node *>(state);
-}
-
 } /* namespace */
 
-const CustomScanMethods reorder_methods = {kReorderExecution.CustomName, create_reorder};
-const CustomScanMethods cutoff_methods = {kCutoffExecution.CustomName, create_reorder};
+const CustomScanMethods reorder_methods = {kReorderExecution.CustomName, create_state<ReorderState, kReorderExecution>};
+const CustomScanMethods cutoff_methods = {kCutoffExecution.CustomName, create_state<ReorderState, kCutoffExecution>};
 
 double sum_of_counts(const List *counts, ExprContext *context)
 {
@@ -298,9 +279,7 @@ double sum_of_counts(const List *counts, ExprContext *context)
 
 List *encode_reorder(const ReorderPlan &plan)
 {
-	List *numbers =
-		list_make5_int(plan.key, static_cast<int>(plan.sort_operator), plan.nulls_first, plan.keeps_all, plan.distance);
-	return list_make3(numbers, plan.group_columns, plan.hash_functions);
+	return list_make3(make_bytes<ReorderKey>(plan), plan.group_columns, plan.hash_functions);
 }
 
 } /* namespace vecext::search */

@@ -17,18 +17,21 @@ extern "C" {
 
 namespace vecext::search {
 
-/* The plan's input is its outer plan, which has the same columns. The sum of its custom_exprs is the number
- * of rows that are needed; NULL means all. Its custom_private is an encoded ReorderPlan. */
-struct ReorderPlan {
+struct ReorderKey {
 	AttrNumber key; /* a float8; for a cutoff any type, or 0 if ties are not needed */
 	Oid sort_operator;
 	bool nulls_first;
 	/* Rows that are too late come last instead of never. For row locks, which reject an unknown number of
 	 * rows, and under which PostgreSQL itself may return rows out of order. A cutoff then cuts nothing off. */
 	bool keeps_all;
+	AttrNumber distance; /* only for a cutoff */
+};
+
+/* The plan's input is its outer plan, which has the same columns. The sum of its custom_exprs is the number
+ * of rows that are needed; NULL means all. Its custom_private is an encoded ReorderPlan. */
+struct ReorderPlan : ReorderKey {
 	/* Unless empty, rows that are equal in these columns count once. */
 	List *group_columns, *hash_functions;
-	AttrNumber distance; /* only for a cutoff */
 };
 
 /* Of the ExprStates of such custom_exprs. It is infinite for all rows. */

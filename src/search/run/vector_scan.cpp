@@ -26,10 +26,9 @@ extern "C" {
 #include "utils/ruleutils.h"
 }
 
-#include "hnsw/search/sources.h"
 #include "pg/arena.h"
+#include "search/run/custom_node.h"
 #include "search/run/explain_lines.h"
-#include "search/run/plan_numbers.h"
 #include "search/run/race.h"
 #include "search/run/recheck_parameters.h"
 #include "search/run/volatile_quals.h"
@@ -234,10 +233,6 @@ void take_range(VectorScanState *state)
 	const Datum bound = ExecEvalExprSwitchContext(state->bound, context, &is_null);
 	search->query.bound = is_null ? 0 : DatumGetFloat8(bound);
 	search->query.bound_is_null = is_null;
-	/* The planner's share for a tight bound is a guess. Such a bound keeps few rows, however large the table is. */
-	constexpr double kRowsInTightRange = 50;
-	if (FilterEstimates &estimates = search->query.estimates; estimates.reach <= estimates.nodes * hnsw::kTightShare)
-		estimates.reach = std::min(estimates.reach, kRowsInTightRange);
 	if (state->range_query == nullptr)
 		return;
 	const Datum query = ExecEvalExprSwitchContext(state->range_query, context, &is_null);
@@ -515,22 +510,9 @@ const CustomExecMethods exec_methods = {
 	.ExplainCustomScan = explain_scan,
 };
 
-Node *create_state(CustomScan *)
-{
-	auto *state = static_cast<VectorScanState *>(palloc0(sizeof(VectorScanState)));
-	NodeSetTag(&state->css, T_CustomScanState);
-	state->css.methods = &exec_methods;
-	return reinterpret_cast<Node *>(state);
-}
-
 } /* namespace */
 
-const CustomScanMethods vector_scan_methods = {"Vector Search", create_state};
-
-void register_vector_scan()
-{
-	RegisterCustomScanMethods(&vector_scan_methods);
-}
+const CustomScanMethods vector_scan_methods = {"Vector Search", create_state<VectorScanState, exec_methods>};
 
 Expr *order_of_vector_scan(const Plan *plan)
 {

@@ -77,7 +77,4 @@ bool drops_late_rows(PlanState *node);
 /* Before the first row. False unless the node is a search of one of the relations, without an order. */
 bool give_rival(PlanState *node, const Bitmapset *relations, RivalPlan *rival);
 
-/* Makes the node known to readers of serialized plans. Once, from _PG_init. */
-void register_vector_scan();
-
 } /* namespace vecext::search */

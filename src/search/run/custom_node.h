@@ -1,7 +1,5 @@
 /*
- * plan_numbers.h: numbers in the lists of a plan node.
- *
- * A constant keeps all bits on the way to a parallel worker, and costs nothing to read when a plan is run.
+ * custom_node.h: what all our plan nodes need: their state, and structures in the lists of a plan.
  */
 #pragma once
 
@@ -12,22 +10,22 @@
 
 extern "C" {
 #include "catalog/pg_type_d.h"
+#include "nodes/extensible.h"
 #include "nodes/makefuncs.h"
 }
 
 namespace vecext::search {
 
-inline Const *make_number(double number)
+/* For CustomScanMethods. The state begins with a CustomScanState, and is all zeros at first. */
+template <class State, const CustomExecMethods &kMethods> Node *create_state(CustomScan * /*plan*/)
 {
-	return makeConst(FLOAT8OID, -1, InvalidOid, sizeof(float8), Float8GetDatum(number), false, FLOAT8PASSBYVAL);
+	auto *state = static_cast<CustomScanState *>(palloc0(sizeof(State)));
+	NodeSetTag(state, T_CustomScanState);
+	state->methods = &kMethods;
+	return reinterpret_cast<Node *>(state);
 }
 
-inline double number_at(const List *list, int i)
-{
-	return DatumGetFloat8(static_cast<const Const *>(list_nth(list, i))->constvalue);
-}
-
-/* The same for a structure without pointers. */
+/* For a structure without pointers. A constant keeps all bits on the way to a parallel worker. */
 template <class Plain> Const *make_bytes(const Plain &value)
 {
 	static_assert(std::is_trivially_copyable_v<Plain>);
