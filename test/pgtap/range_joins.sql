@@ -27,8 +27,17 @@ BEGIN
 	plan := jsonb_path_query_first(plan, 'strict $.** ? (@.Index == "near")');
 	RETURN (CASE WHEN bitmap IS NULL THEN plan WHEN plan #>> '{Plans,0,Index Name}' = bitmap THEN plan #> '{Plans,0}' END -> counter)::numeric;
 END $$;
+CREATE FUNCTION runs_of(statement text, index text) RETURNS int LANGUAGE plpgsql AS $$
+DECLARE
+	plan jsonb;
+BEGIN
+	EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || statement INTO plan;
+	RETURN jsonb_path_query_first(plan, 'strict $.** ? (@."Index Name" == $index)."Actual Loops"', jsonb_build_object('index', index));
+END $$;
 CREATE SEQUENCE calls;
 CREATE FUNCTION is_counted(int) RETURNS bool STABLE LANGUAGE plpgsql AS $$ BEGIN RETURN nextval('calls') > 0; END $$;
+CREATE FUNCTION counted_list() RETURNS int[] STABLE LANGUAGE plpgsql COST 1
+AS $$ BEGIN PERFORM nextval('calls'); RETURN ARRAY(SELECT generate_series(1, 400)); END $$;
 GRANT ALL ON calls TO PUBLIC;
 CREATE FUNCTION calls_of(statement text) RETURNS int BEGIN ATOMIC
 	SELECT setval('calls', 1);
@@ -128,6 +137,7 @@ BEGIN
 		replace(latest, '20', '(SELECT 20)'),
 		replace(latest, 'LIMIT 20', 'FETCH FIRST 20 ROWS WITH TIES'),
 		'SELECT id FROM spot WHERE v <-> %L < %s AND tenant = ANY (ARRAY(SELECT generate_series(1, 300))) ORDER BY id LIMIT 5',
+		replace(latest, 'ORDER', 'AND tenant = ANY (counted_list()) ORDER'),
 		'SELECT a.id FROM spot a JOIN spot b ON b.id = a.topic WHERE a.v <-> %L < %s ORDER BY a.id LIMIT 5']) form,
 		format(form, query, bound) statement;
 	RETURN QUERY SELECT unnest(ARRAY[
@@ -141,6 +151,11 @@ BEGIN
 			format(latest, query, format('%s AND (id + 0 < 23700 AND (%s (SELECT generate_series(n, n + 2))) OR id + 0 = 0)', half, test))) statement;
 	RETURN NEXT cmp_ok(pages_read(format(latest, query, '2 AND id + 0 < 3000')), '<', 900,
 		method || ' keeps the search if the matches come last in the order');
+	RETURN NEXT is(runs_of(format(latest, query, '2 AND id + 0 < 3000'), 'spot_pkey'), 1, method || ' lets the other order pause');
+	RESET ROLE;
+	ALTER POLICY seen ON spot USING (tenant = ANY (counted_list()));
+	SET ROLE spot_reader;
+	RETURN NEXT cmp_ok(calls_of(format(latest, query, '(SELECT 20)')), '<', 20, method || ' does not compute a list for each row');
 	RESET ROLE;
 	ALTER POLICY seen ON spot USING (tenant > coalesce(current_setting('app.least', true)::int, 150));
 	DROP INDEX near;
@@ -163,6 +178,9 @@ SET plan_cache_mode = force_generic_plan;
 PREPARE ranked (int, int) AS SELECT id FROM note WHERE id BETWEEN $1 AND $2 ORDER BY body <#> to_textquery('w3 w11', 'near') LIMIT 10;
 SELECT cmp_ok(work('EXECUTE ranked (1, 39000)', 'Actual Rows', 'note_pkey'), '<', 4000, 'a text search gives up the bitmap of a wide window');
 SELECT is(work('EXECUTE ranked (1, 50)', 'Rows in Bitmap'), 50, 'and uses that of a narrow one');
+SET vecext.filter_strategy = exact;
+SELECT is(runs_of('EXECUTE ranked (1, 6000)', 'note_pkey'), 1, 'a greater budget goes on with the same scan');
+RESET vecext.filter_strategy;
 INSERT INTO note VALUES (0, 'w3 rare');
 SELECT is(work($$SELECT id FROM note WHERE body @@ to_textquery('rare', 'near') AND body @@ to_textquery('w3 w11', 'near')
 	ORDER BY body <#> to_textquery('w3 w11', 'near') LIMIT 10$$, 'Rows in Bitmap'), 1, 'a second @@ gives a bitmap');

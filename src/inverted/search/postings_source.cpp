@@ -29,6 +29,8 @@ candidates::BatchEnd PostingsSource::next_batch(const candidates::Demand &demand
 
 bool PostingsSource::test(candidates::Candidate &candidate)
 {
+	if (!table_.may_pass(candidate.tid))
+		return false;
 	const candidates::Verdict verdict = table_.test(candidate.tid, !entries_[candidate.entry].is_match);
 	report(candidate, verdict);
 	candidate.has_passed = verdict == candidates::Verdict::kPasses;

@@ -26,24 +26,6 @@ namespace {
 
 /* ---- what is a list ---- */
 
-/* `name` and `text` have different hashes under a nondeterministic collation. */
-bool can_hash(Oid op, Oid collation, Node *operand)
-{
-	RegProcedure of_operand, of_key;
-	return contain_var_clause(operand) && !contain_subplans(operand) && !type_is_rowtype(exprType(operand)) &&
-		   op_hashjoinable(op, exprType(operand)) && op_strict(op) && get_op_hash_functions(op, &of_operand, &of_key) &&
-		   (of_operand == of_key || !OidIsValid(collation) || get_collation_isdeterministic(collation));
-}
-
-/* The planner knows the length of a constant and of ARRAY[...]. */
-bool has_open_array(const ScalarArrayOpExpr *term)
-{
-	auto *array = reinterpret_cast<Node *>(without_relabeling(lsecond(term->args)));
-	return term->useOr && !IsA(array, Const) && !IsA(array, ArrayExpr) && !contain_var_clause(array) &&
-		   !contain_subplans(array) &&
-		   can_hash(term->opno, term->inputcollid, static_cast<Node *>(linitial(term->args)));
-}
-
 /* EXISTS has two alternatives: a lookup for each row, and then the hashed list. */
 SubPlan *hashed_subplan(Node *term)
 {

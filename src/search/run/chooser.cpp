@@ -192,7 +192,9 @@ bool Chooser::try_sampling()
 	if (!situation_.filtered || (listing_ && listing_->has_whole_filter) || sample_.hits >= kEnoughHits)
 		return false;
 	const double stake = std::max(spent_, std::min({rest_of_walk(), listing_cost() + measuring_cost(), affordable()}));
-	const double cost = situation_.table.fetch + (situation_.narrowed ? situation_.index.distance : 0);
+	const double measured =
+		situation_.narrowed ? known_.matches / std::max(listing_ ? known_.members : known_.rows, 1.0) : 0;
+	const double cost = situation_.table.fetch + measured * situation_.index.distance;
 	const double draws = std::min(stake / kSampling / cost, kMostDraws);
 	if (draws < std::max(kLeastDraws, 2.0 * draws_))
 		return false;

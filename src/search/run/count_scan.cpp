@@ -130,19 +130,12 @@ void explain_count_scan(CustomScanState *node, List *ancestors, ExplainState *es
 		ExplainPropertyUInteger("Heap Fetches", nullptr, state->fetches, es);
 }
 
-const CustomExecMethods count_exec_methods = [] {
-	CustomExecMethods methods = {};
-	methods.CustomName = "Match Count";
-	methods.BeginCustomScan = begin_count;
-	methods.ExecCustomScan = next_counted_row;
-	methods.EndCustomScan = end_count;
-	methods.ReScanCustomScan = [](CustomScanState *node) { CountScanState::of(node)->is_begun = false; };
-	methods.ExplainCustomScan = explain_count_scan;
-	return methods;
-}();
+constexpr CustomExecMethods kCountExecution = execution_by(
+	"Match Count", begin_count, next_counted_row, end_count,
+	[](CustomScanState *node) { CountScanState::of(node)->is_begun = false; }, explain_count_scan);
 
 } /* namespace */
 
-const CustomScanMethods count_scan_methods = {"Match Count", create_state<CountScanState, count_exec_methods>};
+const CustomScanMethods count_scan_methods = {"Match Count", create_state<CountScanState, kCountExecution>};
 
 } /* namespace vecext::search */

@@ -1,5 +1,5 @@
 /*
- * custom_node.h: what all our plan nodes need: their state, and structures in the lists of a plan.
+ * custom_node.h: what all our plan nodes need: their methods, their state, and structures in the lists of a plan.
  */
 #pragma once
 
@@ -15,6 +15,20 @@ extern "C" {
 }
 
 namespace vecext::search {
+
+/* Of a node that shares no state with parallel workers, and cannot go back. */
+constexpr CustomExecMethods execution_by(const char *name, auto begin, auto exec, auto end, auto rescan,
+										 decltype(CustomExecMethods::ExplainCustomScan) explain = nullptr)
+{
+	CustomExecMethods methods = {};
+	methods.CustomName = name;
+	methods.BeginCustomScan = begin;
+	methods.ExecCustomScan = exec;
+	methods.EndCustomScan = end;
+	methods.ReScanCustomScan = rescan;
+	methods.ExplainCustomScan = explain;
+	return methods;
+}
 
 /* For CustomScanMethods. The state begins with a CustomScanState, and is all zeros at first. */
 template <class State, const CustomExecMethods &kMethods> Node *create_state(CustomScan * /*plan*/)

@@ -150,6 +150,7 @@ void forget_query(FilteredSearch &search)
 	MemoryContextReset(search.query_context);
 	search.query = {};
 	search.race = nullptr;
+	search.listed_scans = NIL;
 	search.returned = {};
 	search.returned.keys.init(pg::context_arena(search.query_context), 64);
 	search.batch = {};

@@ -12,6 +12,7 @@
 extern "C" {
 #include "executor/nodeSubplan.h"
 #include "optimizer/clauses.h"
+#include "optimizer/optimizer.h"
 #include "port/pg_bitutils.h"
 #include "utils/array.h"
 #include "utils/datum.h"
@@ -95,6 +96,23 @@ Expr *without_relabeling(void *expression)
 	while (IsA(expression, RelabelType))
 		expression = castNode(RelabelType, expression)->arg;
 	return static_cast<Expr *>(expression);
+}
+
+/* `name` and `text` have different hashes under a nondeterministic collation. */
+bool can_hash(Oid op, Oid collation, Node *operand)
+{
+	RegProcedure of_operand, of_key;
+	return contain_var_clause(operand) && !contain_subplans(operand) && !type_is_rowtype(exprType(operand)) &&
+		   op_hashjoinable(op, exprType(operand)) && op_strict(op) && get_op_hash_functions(op, &of_operand, &of_key) &&
+		   (of_operand == of_key || !OidIsValid(collation) || get_collation_isdeterministic(collation));
+}
+
+bool has_open_array(const ScalarArrayOpExpr *term)
+{
+	auto *array = reinterpret_cast<Node *>(without_relabeling(lsecond(term->args)));
+	return term->useOr && !IsA(array, Const) && !IsA(array, ArrayExpr) && !contain_var_clause(array) &&
+		   !contain_subplans(array) &&
+		   can_hash(term->opno, term->inputcollid, static_cast<Node *>(linitial(term->args)));
 }
 
 KeyList::KeyList(const ScalarArrayOpExpr *condition, Expr *lookup, PlanState *parent)

@@ -28,7 +28,7 @@ struct ExpectedRows {
 /* It lives in the executor's memory. */
 class KeyList {
 public:
-	/* The operator must be strict and hashable. A subquery is an ARRAY subplan. `lookup` may be null. */
+	/* It requires can_hash(). A subquery is an ARRAY subplan. `lookup` may be null. */
 	KeyList(const ScalarArrayOpExpr *condition, Expr *lookup, PlanState *parent);
 
 	/* Whether the condition is true of the context's scan tuple. */
@@ -70,6 +70,11 @@ private:
 	FmgrInfo equality_, hash_operand_, hash_key_;
 	FetchedKeys *fetched_;
 };
+
+/* Whether a KeyList can compare this operand with its keys. */
+bool can_hash(Oid op, Oid collation, Node *operand);
+/* Whether it can run this term, and the planner does not know the length of the array. */
+bool has_open_array(const ScalarArrayOpExpr *term);
 
 /* Without casts that change no bits. */
 Expr *without_relabeling(void *expression);

@@ -31,7 +31,8 @@ void sort_row_keys(ArenaVector<pg::Row> &keys)
 	uint64 differing = 0;
 	for (const pg::Row key : keys)
 		differing |= key ^ keys[0];
-	auto sorted = pg::new_vector<pg::Row>();
+	ArenaVector<pg::Row> sorted;
+	sorted.init(pg::context_arena(GetMemoryChunkContext(keys.begin())), 0);
 	sorted.resize(keys.size());
 	for (int shift = 0; differing >> shift != 0; shift += BITS_PER_BYTE) {
 		const auto digit = [shift](pg::Row key) { return static_cast<uint8>(key >> shift); };
@@ -48,26 +49,41 @@ void sort_row_keys(ArenaVector<pg::Row> &keys)
 	pfree(sorted.begin());
 }
 
-/* False if the scan has `most` rows or more. EXPLAIN gets the figures of MultiExecProcNode(). */
-bool list_btree_rows(BitmapIndexScanState *node, Relation table, double most, ArenaVector<pg::Row> &rows)
-{
-	if (node->ss.ps.instrument != nullptr)
-		InstrStartNode(node->ss.ps.instrument);
-	/* PostgreSQL 18 asserts that a scan has a table if, and only if, it is read row by row. */
-	IndexScanDesc scan = node->biss_ScanDesc;
-	scan->heapRelation = table;
-	for (bool has_ended = pg::look_up_array(scan, most, rows); !has_ended && rows.size() < most;) {
-		CHECK_FOR_INTERRUPTS();
-		const ItemPointerData *tid = index_getnext_tid(scan, ForwardScanDirection);
-		has_ended = tid == nullptr;
-		if (!has_ended)
-			rows.push_back(pg::row_at(*tid));
+/* The rows that a B-tree has given for this query. */
+struct ListedScan {
+	BitmapIndexScanState *node;
+	ArenaVector<pg::Row> rows; /* ascending once it has ended */
+	bool is_paused = false;    /* after those rows */
+	bool has_ended = false;
+
+	/* Until there are `most` rows. EXPLAIN gets the figures of MultiExecProcNode(). */
+	void read(Relation table, double most)
+	{
+		if (rows.size() >= most)
+			return;
+		if (!is_paused)
+			rows.clear();
+		const uint32 before = rows.size();
+		if (node->ss.ps.instrument != nullptr)
+			InstrStartNode(node->ss.ps.instrument);
+		/* PostgreSQL 18 asserts that a scan has a table if, and only if, it is read row by row. */
+		IndexScanDesc scan = node->biss_ScanDesc;
+		scan->heapRelation = table;
+		for (has_ended = !is_paused && pg::look_up_array(scan, most, rows); !has_ended && rows.size() < most;) {
+			CHECK_FOR_INTERRUPTS();
+			const ItemPointerData *tid = index_getnext_tid(scan, ForwardScanDirection);
+			has_ended = tid == nullptr;
+			is_paused = true;
+			if (!has_ended)
+				rows.push_back(pg::row_at(*tid));
+		}
+		scan->heapRelation = nullptr;
+		if (node->ss.ps.instrument != nullptr)
+			InstrStopNode(node->ss.ps.instrument, rows.size() - before);
+		if (has_ended)
+			sort_row_keys(rows);
 	}
-	scan->heapRelation = nullptr;
-	if (node->ss.ps.instrument != nullptr)
-		InstrStopNode(node->ss.ps.instrument, rows.size());
-	return rows.size() < most;
-}
+};
 
 /* Whether each key is an operator on a column and one value. */
 bool has_plain_keys(const BitmapIndexScanState *node)
@@ -124,14 +140,48 @@ struct BitmapReader {
 		return sample.correct(expected, table.rows);
 	}
 
-	std::optional<Part> read_scan(BitmapIndexScanState *node, double most)
+	/* Only a few scans are kept, because an OR may have thousands. */
+	std::optional<Part> read_or_resume(BitmapIndexScanState *node, double most)
+	{
+		constexpr int kMostKept = 16;
+		ListCell *cell;
+		foreach (cell, search.listed_scans)
+			if (auto *kept = static_cast<ListedScan *>(lfirst(cell)); kept->node == node)
+				return read_scan(*kept, most);
+		MemoryContext caller = MemoryContextSwitchTo(search.query_context);
+		auto *scan = candidates::create<ListedScan>(ListedScan{node, pg::new_vector<pg::Row>()});
+		scan->rows.reserve(1024);
+		const bool is_kept = list_length(search.listed_scans) < kMostKept;
+		if (is_kept)
+			search.listed_scans = lappend(search.listed_scans, scan);
+		MemoryContextSwitchTo(caller);
+		const std::optional<Part> part = read_scan(*scan, most);
+		if (!is_kept)
+			pfree(scan->rows.begin());
+		return part;
+	}
+
+	static Part part_of(const ListedScan &scan)
+	{
+		Part part = {static_cast<double>(scan.rows.size()), nullptr, pg::new_vector<pg::Row>()};
+		part.listed.reserve(scan.rows.size() + 1); /* release() needs memory to free */
+		part.listed.resize(scan.rows.size());
+		std::ranges::copy(scan.rows, part.listed.begin());
+		return part;
+	}
+
+	std::optional<Part> read_scan(ListedScan &scan, double most)
 	{
 		constexpr double kRowsPerKey = 6, kRowsPerLookup = 40, kRowsPerHashed = 1.9, kRowsWorthSample = 8000;
+		if (scan.has_ended)
+			return part_of(scan);
+		BitmapIndexScanState *node = scan.node;
 		const BitmapSize size = search.bitmap.lists->size_of(&node->ss.ps, search.query.estimates.rows);
-		double expected = size.members * table.rows;
+		double expected = std::max<double>(size.members * table.rows, scan.rows.size());
 		if (size.keys * table.rows * kRowsPerKey + size.fetch_cost * kRowsPerLookup > most)
 			return std::nullopt;
-		ExecReScan(&node->ss.ps);
+		if (!scan.is_paused)
+			ExecReScan(&node->ss.ps);
 		const bool can_stop = node->biss_RelationDesc->rd_rel->relam == BTREE_AM_OID && node->biss_NumArrayKeys == 0;
 		const bool needs_sample = can_stop ? expected > most && most > kRowsWorthSample
 										   : !search.query.spec.knows_values || expected * kRowsPerHashed > most;
@@ -140,19 +190,15 @@ struct BitmapReader {
 			if (expected > most)
 				return std::nullopt;
 		}
-		if (can_stop && std::min(expected, most) < room) {
-			auto listed = pg::new_vector<pg::Row>();
-			listed.reserve(1024);
-			if (list_btree_rows(node, search.table->relation, std::min(most, room), listed)) {
-				sort_row_keys(listed);
-				return Part{static_cast<double>(listed.size()), nullptr, listed};
-			}
-			expected = std::max<double>(expected, listed.size());
-			pfree(listed.begin());
-			ExecReScan(&node->ss.ps);
-		}
+		if (can_stop && std::min(expected, most) < room)
+			scan.read(search.table->relation, std::min(most, room));
+		if (scan.has_ended)
+			return part_of(scan);
+		expected = std::max<double>(expected, scan.rows.size());
 		if (expected * kRowsPerHashed > most)
 			return std::nullopt;
+		if (std::exchange(scan.is_paused, false))
+			ExecReScan(&node->ss.ps);
 		return Part{expected, reinterpret_cast<TIDBitmap *>(MultiExecProcNode(&node->ss.ps))};
 	}
 
@@ -220,7 +266,7 @@ struct BitmapReader {
 	{
 		check_stack_depth();
 		if (IsA(plan, BitmapIndexScanState))
-			return most > 0 ? read_scan(castNode(BitmapIndexScanState, plan), most) : std::nullopt;
+			return most > 0 ? read_or_resume(castNode(BitmapIndexScanState, plan), most) : std::nullopt;
 		for (PlanState *part : parts_of_bitmap(plan))
 			UpdateChangedParamSet(part, plan->chgParam);
 		bms_free(std::exchange(plan->chgParam, nullptr));

@@ -1,8 +1,9 @@
 /*
  * plan_rows.h: runs a bitmap plan below a Vector Search within a budget, and collects its rows.
  *
- * A B-tree stops when its budget is spent. Other indexes cannot stop, so their conditions are first tried on random
- * rows. An intersection leaves out the parts that are too large, and the rows are rechecked instead.
+ * A B-tree pauses when its budget is spent, and a greater budget goes on from there. Other indexes cannot stop, so their
+ * conditions are first tried on random rows. An intersection leaves out the parts that are too large, and the rows are
+ * rechecked instead.
  *
  * A TIDBitmap hashes, sorts and decodes an entry for each page. Where few rows match, that is an entry for each row,
  * and takes longer than the search. So B-trees give sorted lists instead.

@@ -38,15 +38,13 @@ public:
 	void explain(ExplainState *es) const override;
 
 private:
-	/* A stream skips most rows outside of a bitmap only if it starts with one. */
-	bool is_spent(const candidates::Effort &effort) override
-	{
-		const Strategy before = search_.strategy;
-		return search_.race->is_spent(effort) || search_.strategy != before;
-	}
+	bool is_spent(const candidates::Effort &effort) override;
 
 	FilteredSearch &search_;
 	inverted::CandidateStream *stream_ = nullptr; /* in the query's context */
+	bool began_steered_ = false;
+	uint32 batch_rows_ = 1;
+	double met_ = 0; /* rows of the stream, at most */
 };
 
 WalkOffer PostingsMethod::prepare()
@@ -75,7 +73,9 @@ candidates::Stop PostingsMethod::walk()
 	search_.table->set_filter(plan.filter, tests_overlap ? plan.quals : plan.filter);
 	postings::SearchOptions options;
 	options.max_distance = farthest_passing(query, stream_->similarity());
-	if (search_.strategy == Strategy::kSteered) {
+	began_steered_ = search_.strategy == Strategy::kSteered;
+	met_ = 0;
+	if (began_steered_) {
 		options.context = search_.table;
 		options.accept = [](void *table, postings::Row row) {
 			return static_cast<const FilteredTable *>(table)->may_pass(pg::tid_at(pg::row_at(row.block, row.offset)));
@@ -93,10 +93,22 @@ candidates::Stop PostingsMethod::walk()
 	if (!query.is_null && ((needs_null && stream_->may_have_null()) || (needs_nan && stream_->may_have_nan())))
 		return candidates::Stop::kIncomplete;
 	search_.stats.searches++;
-	const uint32 batch_rows = fetched > 2 * kTogether ? kTogether : 1;
-	begin_source(search_, candidates::create<inverted::PostingsSource>(*stream_, *search_.table, batch_rows, true),
+	batch_rows_ = fetched > 2 * kTogether ? kTogether : 1;
+	begin_source(search_, candidates::create<inverted::PostingsSource>(*stream_, *search_.table, batch_rows_, true),
 				 candidates::LateRows::kKeep);
 	return candidates::Stop::kNone;
+}
+
+/* A stream skips the rows outside of a bitmap only if it starts with one. Those must cost more than a new start. */
+bool PostingsMethod::is_spent(const candidates::Effort &effort)
+{
+	if (search_.race->is_spent(effort))
+		return true;
+	const Chooser &chooser = search_.race->chooser;
+	const Situation &situation = chooser.situation();
+	met_ += batch_rows_;
+	return !began_steered_ && search_.strategy == Strategy::kSteered &&
+		   std::max(situation.sought / chooser.share(), met_) * situation.index.entry > situation.index.start;
 }
 
 /* Without a filter, only @@ rejects rows. The table would have it test the same ones, and all others too. */

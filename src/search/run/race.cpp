@@ -101,8 +101,9 @@ bool Race::yields_before(double step)
 	if (rival == nullptr)
 		return false;
 	const Situation &situation = chooser.situation();
-	double rows =
-		(work(situation.index, situation.table.fetch) + step) / (situation.table.fetch + situation.index.distance);
+	/* The rival computes a distance only for the rows that pass the filter. */
+	const double row = situation.table.fetch + chooser.share() * situation.index.distance;
+	double rows = (work(situation.index, situation.table.fetch) + listing_work_ + step) / row;
 	if (rival->has_dear_filter && !is_exact(chooser.strategy()))
 		rows = std::min(rows, static_cast<double>(search_.stats.rows_checked - before_.rows_checked));
 	if (rows > offered_)
@@ -138,7 +139,9 @@ void Race::hand_on(FilterEstimates &next) const
 std::optional<Listing> Race::list(double budget)
 {
 	PlanBitmap &bitmap = search_.bitmap;
-	if (budget > (bitmap.members != nullptr ? bitmap.budget : 0) && make_bitmap(search_, chooser.known(), budget)) {
+	listing_work_ = std::max(listing_work_, std::min(budget, chooser.known().members * TableCosts::kListedRow));
+	if (budget > (bitmap.members != nullptr ? bitmap.budget : 0) && !yields_before(0) &&
+		make_bitmap(search_, chooser.known(), budget)) {
 		some_members_ = {};
 		if (chooser.strategy() == search_.strategy)
 			set_strategy(search_, search_.strategy);

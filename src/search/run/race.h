@@ -36,6 +36,7 @@ private:
 	candidates::SearchStats before_; /* the query */
 	bool lacks_keys_;                /* at the last look */
 	double offered_ = 0;             /* the rows that the rival was told of */
+	double listing_work_ = 0;        /* for the rival */
 	ArenaVector<pg::Row> some_members_;
 };
 

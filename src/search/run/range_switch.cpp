@@ -8,6 +8,7 @@
 #include "search/run/range_switch.h"
 
 extern "C" {
+#include "optimizer/clauses.h"
 #include "utils/tuplestore.h"
 }
 
@@ -22,6 +23,7 @@ struct OrderedRival final : RivalPlan {
 	PlanState *plan = nullptr;
 	double wanted = 0;
 	Tuplestorestate *first_rows = nullptr;
+	bool can_pause = true;        /* it goes on after a scan was cut short */
 	bool has_ended = false;       /* with those */
 	double earned = 0, tried = 0; /* budgets, in rows of the table */
 	double left = 0;              /* of the current budget; negative if it has cut a scan short */
@@ -39,15 +41,19 @@ struct OrderedRival final : RivalPlan {
 
 	void take_turn(double rows) override
 	{
-		constexpr double kGrowth = 2.5, kLeastReward = 64;
+		constexpr double kGrowth = 2.5, kGrowthOfPaused = 1.1, kLeastReward = 64;
+		const bool goes_on = can_pause && changed_hashes == NIL && tried > 0;
 		earned += rows;
-		if (has_won || earned < kGrowth * tried)
+		if (has_won || earned < (goes_on ? kGrowthOfPaused : kGrowth) * tried)
 			return;
-		left = tried = earned;
+		left = earned - (goes_on ? tried : 0);
+		tried = earned;
 		MemoryContext caller = MemoryContextSwitchTo(plan->state->es_query_cxt);
-		ExecReScan(plan);
+		if (!goes_on) {
+			ExecReScan(plan);
+			tuplestore_clear(first_rows);
+		}
 		renew_hashes();
-		tuplestore_clear(first_rows);
 		has_ended = false;
 		while (!has_ended && left >= 0 && static_cast<double>(tuplestore_tuple_count(first_rows)) < wanted) {
 			TupleTableSlot *row = ExecProcNode(plan);
@@ -109,20 +115,42 @@ std::span<PlanState *> appended_plans(PlanState *node)
 	return {};
 }
 
-/* Only streaming nodes lie above these scans, so a rescan forgets that they were cut short. Adds their relations. */
+/* PostgreSQL would compute a list such as current_setting(...)::int[] for each row. Subplans must not be begun twice. */
+ExprState *quals_with_lists(PlanState *scan)
+{
+	List *const quals = scan->plan->qual, *terms = NIL;
+	if (contain_subplans(reinterpret_cast<Node *>(quals)))
+		return scan->qual;
+	ListCell *cell = nullptr;
+	foreach (cell, quals) {
+		auto *any = static_cast<ScalarArrayOpExpr *>(lfirst(cell));
+		const bool is_list =
+			IsA(any, ScalarArrayOpExpr) && has_open_array(any) && bms_is_empty(pull_paramids(&any->xpr));
+		terms = lappend(terms, is_list ? list_make1(encode_term({TermPlan::Kind::kList, 0, 0})) : NIL);
+	}
+	ListFilter lists = {};
+	lists.begin(terms, scan);
+	return lists.is_empty() ? scan->qual : lists.prepare(quals);
+}
+
+/* Only streaming nodes lie above these scans, so a rescan forgets that they were cut short. A nested loop needs none.
+ * Adds their relations. */
 void give_budget(PlanState *node, OrderedRival *rival, Bitmapset **relations)
 {
 	check_stack_depth();
 	for (PlanState *part : appended_plans(node))
 		give_budget(part, rival, relations);
 	if (IsA(node, IndexScanState) || IsA(node, IndexOnlyScanState)) {
-		node->qual = &candidates::create<BudgetedScan>(BudgetedScan{{}, node->qual, node->ExecProcNodeReal, rival})
-						  ->in_place_of_quals;
+		node->qual =
+			&candidates::create<BudgetedScan>(BudgetedScan{{}, quals_with_lists(node), node->ExecProcNodeReal, rival})
+				 ->in_place_of_quals;
 		ExecSetExecProcNode(node, exec_within_budget);
 		*relations = bms_add_member(*relations, static_cast<int>(reinterpret_cast<Scan *>(node->plan)->scanrelid));
-	} else if (outerPlanState(node) != nullptr && !IsA(node, SortState)) {
-		give_budget(outerPlanState(node), rival, relations);
+		return;
 	}
+	rival->can_pause &= IsA(node, NestLoopState) || IsA(node, ResultState);
+	if (outerPlanState(node) != nullptr && !IsA(node, SortState))
+		give_budget(outerPlanState(node), rival, relations);
 }
 
 void find_rival_searches(PlanState *node, const Bitmapset *relations, RangeSwitchState &state)
@@ -212,15 +240,8 @@ void rescan_range_switch(CustomScanState *node)
 		ExecReScan(outerPlanState(node));
 }
 
-constexpr CustomExecMethods kRangeSwitchExecution = [] {
-	CustomExecMethods methods = {};
-	methods.CustomName = "Vector Switch";
-	methods.BeginCustomScan = begin_range_switch;
-	methods.ExecCustomScan = exec_range_switch;
-	methods.EndCustomScan = end_range_switch;
-	methods.ReScanCustomScan = rescan_range_switch;
-	return methods;
-}();
+constexpr CustomExecMethods kRangeSwitchExecution =
+	execution_by("Vector Switch", begin_range_switch, exec_range_switch, end_range_switch, rescan_range_switch);
 
 } /* namespace */
 

@@ -244,19 +244,10 @@ void rescan_reorder(CustomScanState *node)
 		ExecReScan(outerPlanState(node));
 }
 
-constexpr CustomExecMethods execution_by(const char *name, TupleTableSlot *(*exec)(CustomScanState *))
-{
-	CustomExecMethods methods = {};
-	methods.CustomName = name;
-	methods.BeginCustomScan = begin_reorder;
-	methods.ExecCustomScan = exec;
-	methods.EndCustomScan = end_reorder;
-	methods.ReScanCustomScan = rescan_reorder;
-	return methods;
-}
-
-constexpr CustomExecMethods kReorderExecution = execution_by("Vector Reorder", exec_reorder);
-constexpr CustomExecMethods kCutoffExecution = execution_by("Vector Cutoff", exec_cutoff);
+constexpr CustomExecMethods kReorderExecution =
+	execution_by("Vector Reorder", begin_reorder, exec_reorder, end_reorder, rescan_reorder);
+constexpr CustomExecMethods kCutoffExecution =
+	execution_by("Vector Cutoff", begin_reorder, exec_cutoff, end_reorder, rescan_reorder);
 
 } /* namespace */
 

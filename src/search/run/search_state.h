@@ -209,7 +209,8 @@ struct FilteredSearch {
 	ScanQuery query;
 	ReturnedRows returned;
 	Batch batch;
-	Race *race; /* null before the first batch */
+	Race *race;         /* null before the first batch */
+	List *listed_scans; /* how far make_bitmap() has read B-trees */
 
 	/* Until another strategy or source takes over. */
 	Strategy strategy;

@@ -494,21 +494,8 @@ void explain_scan(CustomScanState *node, List *ancestors, ExplainState *es)
 	explain_count("Searches", state->search.stats.searches, es);
 }
 
-const CustomExecMethods exec_methods = {
-	.CustomName = "Vector Search",
-	.BeginCustomScan = begin_scan,
-	.ExecCustomScan = exec_scan,
-	.EndCustomScan = end_scan,
-	.ReScanCustomScan = rescan,
-	.MarkPosCustomScan = nullptr,
-	.RestrPosCustomScan = nullptr,
-	.EstimateDSMCustomScan = nullptr,
-	.InitializeDSMCustomScan = nullptr,
-	.ReInitializeDSMCustomScan = nullptr,
-	.InitializeWorkerCustomScan = nullptr,
-	.ShutdownCustomScan = nullptr,
-	.ExplainCustomScan = explain_scan,
-};
+constexpr CustomExecMethods exec_methods =
+	execution_by("Vector Search", begin_scan, exec_scan, end_scan, rescan, explain_scan);
 
 } /* namespace */
 
