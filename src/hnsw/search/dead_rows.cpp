@@ -6,8 +6,10 @@
 extern "C" {
 #include "access/tableam.h"
 #include "access/xlog.h"
+#include "common/pg_prng.h"
 }
 
+#include "pages/merge_job.h"
 #include "pg/injection.h"
 #include "pg/snapshot_age.h"
 
@@ -62,6 +64,16 @@ void kill_pending_row(const IndexReader &reader, const FoundRow &row, XLogRecPtr
 	UnlockReleaseBuffer(buffer);
 }
 
+/* Deletes and rollbacks bring no merge, whose job calls autovacuum for such an index (pages/dead_share.h). A row is marked
+ * only once, so these requests end. */
+void report_dead_row(Relation index)
+{
+	constexpr uint64 kRowsPerRequest = 32;
+	if (pg_prng_uint64_range(&pg_global_prng_state, 1, kRowsPerRequest) == 1 &&
+		(read_meta(index).state.unindexed != 0 || RelationGetIndexPredicate(index) != NIL))
+		pages::ask_for_merge(index);
+}
+
 } /* namespace */
 
 /* The WAL's position must be taken before the row is found dead. That takes a spinlock of the whole server, and most
@@ -80,6 +92,7 @@ void kill_row(const IndexReader &reader, const candidates::Table &table, const F
 		kill_pending_row(reader, row, begun);
 	else
 		kill_node_row(reader, row, begun);
+	report_dead_row(reader.index);
 }
 
 } /* namespace vecext::hnsw */
