@@ -43,7 +43,7 @@ WantedPoints points_of_step(const model::CommitStep &step)
 	std::map<rows::Field, std::vector<model::PointId>> by_key;
 	for (const model::CommitStep::Point &point : step.points)
 		by_key[point.key].push_back(postgres::read_point_id(point.id));
-	WantedPoints wanted{step.commit, {}, step.is_serial, step.share != rows::Share::kFurther};
+	WantedPoints wanted{step.commit, {}, (step.serial & rows::kTakesTurn) != 0, step.share != rows::Share::kFurther};
 	for (auto &[key, ids] : by_key)
 		wanted.points.push_back({{std::move(ids), std::nullopt, true}, written_key(key)});
 	return wanted;
@@ -132,11 +132,16 @@ model::Receipt step_on_node(Collection &target, const model::CommitStep &step, c
 {
 	if (step.step == rows::Step::kReserve) {
 		const WantedPoints wanted = points_of_step(step);
-		const auto lock = [&](RowTransaction &transaction) { transaction.lock(*target.live_state(), wanted); };
+		const auto lock = [&](RowTransaction &transaction) {
+			const StatePtr now = target.live_state();
+			transaction.lock(*now, wanted);
+			if (step.serial & rows::kHasRead)
+				transaction.count_as_reader(*now);
+		};
 		if (step.receipt.transaction == 0) {
 			const auto columns = hold_columns_in_time(target, params);
 			shut_out_abandoned_updates(*target.live_state(), params);
-			return {commits.begin_or_resume(step.commit, step.is_serial, params, lock), {}};
+			return {commits.begin_or_resume(step.commit, (step.serial & rows::kIsSerializable) != 0, params, lock), {}};
 		}
 		commits.resume(step.commit, step.receipt.transaction, params, lock);
 		return step.receipt;

@@ -27,7 +27,7 @@ CommitStep::CommitStep(std::string_view message)
 	for (uint64_t left = in.number(message.size()); left > 0; left--)
 		receipt.shards.insert(static_cast<uint32_t>(in.number(UINT32_MAX)));
 	share = static_cast<rows::Share>(in.number(static_cast<uint64_t>(rows::Share::kFurther)));
-	is_serial = in.number(1) == 1;
+	serial = static_cast<uint8_t>(in.number(rows::kAllSerialFlags));
 	while (!in.rest().empty()) {
 		points.push_back({in.field().value_or(""), in.field()});
 		if (!is_point_id(points.back().id))

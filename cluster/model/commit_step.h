@@ -32,7 +32,7 @@ struct CommitStep {
 	uint64_t commit = 0;
 	Receipt receipt;
 	rows::Share share = rows::Share::kAll;
-	bool is_serial = false; /* it also reserves the collection's turn, which only SERIALIZABLE commits take */
+	uint8_t serial = 0; /* rows::SerialFlags */
 	std::vector<Point> points;
 };
 

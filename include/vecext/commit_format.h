@@ -5,7 +5,7 @@
  * with the URL parameter `commit`, and ends the reservations. Steps take the route of writes, and consist of the parts
  * that row_format.h defines.
  *
- *   step     kStepVersion, number Step, number commit, receipt, number Share, number is_serial, and points up to the
+ *   step     kStepVersion, number Step, number commit, receipt, number Share, number SerialFlags, and points up to the
  *            end: field id, field shard key
  *   receipt  number transaction, list of numbers of shards
  *
@@ -30,6 +30,14 @@ enum class Step : uint8_t { kReserve, kRenew, kCommit, kRelease };
 
 /* Which of the commit's points in the collection a kReserve names. */
 enum class Share : uint8_t { kAll, kFirst, kFurther };
+
+/* What a kReserve of a SERIALIZABLE commit asks for. A cluster heeds only the first. */
+enum SerialFlags : uint8_t {
+	kTakesTurn = 1,      /* of the collection; one such commit at a time has it */
+	kIsSerializable = 2, /* PostgreSQL checks the node's transaction, so its commit may fail */
+	kHasRead = 4,        /* that transaction counts as a reader of the whole collection */
+	kAllSerialFlags = 7
+};
 
 /* Its holder renews a reservation before it goes on after that time. */
 inline constexpr int kRenewalMilliseconds = 2000;

@@ -282,17 +282,18 @@ bool has_target_with(bool (*test)(const RemoteTable &))
 	return std::ranges::any_of(all_write_targets(), test, &WriteTarget::remote);
 }
 
-/* Plain inserts meet no conflict. A long series of them would only hold up other writers of its points. */
-void want_written_points(SentRows sent, bool relies_on_reads)
+/* Plain inserts meet no conflict. A long series of them would only hold up other writers of its points, and a single
+ * batch is whole by itself. */
+void want_written_points(SentRows sent, int batches, bool relies_on_reads)
 {
 	const auto inserts = [](const WriteTarget *target) { return target->form.kind == rows::Write::kInsert; };
-	const bool is_load = !relies_on_reads && end_of_pending_rows() > static_cast<int64>(kBatchBytes) &&
+	const bool is_load = !relies_on_reads &&
+						 (batches == 1 || end_of_pending_rows() > static_cast<int64>(kBatchBytes)) &&
 						 std::ranges::all_of(all_write_targets(), inserts);
 	for_each_sent_row(sent, [&](const PendingRow &row) {
 		if (is_load)
-			want_load(row.target->remote);
-		else
-			want_point(row.target->remote, row.id, row.key);
+			return want_load(row.target->remote);
+		want_point(row.target->remote, row.id, row.key);
 		if (IsolationIsSerializable())
 			want_turn(row.target->remote);
 	});
@@ -338,12 +339,13 @@ void reserve_check_and_send()
 	for_each_batch(sent, [&](const WriteTarget &, std::string_view) { batches++; });
 	if (batches > 1 || relies_on_reads || IsolationIsSerializable()) {
 		want_turns_of_reads();
-		want_written_points(sent, relies_on_reads);
+		want_written_points(sent, batches, relies_on_reads);
 		take_reservations();
 	}
 	check_row_locks();
 	if (has_snapshot)
 		check_snapshot_of_writes(sent);
+	declare_unreserved_reads();
 	repeat_serial_reads();
 	/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */
 	PreCommit_on_commit_actions();

@@ -9,6 +9,7 @@
 #include "foreign/reservations.h"
 
 extern "C" {
+#include "access/xact.h"
 #include "utils/timestamp.h"
 }
 
@@ -25,8 +26,9 @@ struct WantedCollection {
 	RemoteTable remote;
 	uint64 identity;
 	WantedCollection *next;
-	List *parts; /* of StringInfo: the points of each step; never empty */
-	bool is_serial = false, is_load = false;
+	List *parts;      /* of StringInfo: the points of each step; never empty */
+	uint8 serial = 0; /* rows::SerialFlags */
+	bool is_load = false;
 	std::string_view receipt = kEmptyReceipt;
 
 	uint64 transaction() const { return rows::Reader(receipt).number(); }
@@ -71,7 +73,7 @@ Reply send_step(const WantedCollection &wanted, rows::Step step, rows::Share sha
 	out.number(reserved.commit);
 	out.append(wanted.receipt);
 	out.number(share);
-	out.number(wanted.is_serial && share != rows::Share::kFurther);
+	out.number(share != rows::Share::kFurther ? wanted.serial : 0);
 	if (!points.empty())
 		out.append(points);
 	const char *path = rows_path(wanted.remote);
@@ -101,6 +103,14 @@ void reserve_collection(WantedCollection *wanted)
 	}
 }
 
+bool has_several_servers()
+{
+	for (const WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next)
+		if (wanted->remote.endpoint.server != reserved.collections->remote.endpoint.server)
+			return true;
+	return false;
+}
+
 } /* namespace */
 
 void want_point(const RemoteTable &table, const IdBytes &id, rows::Field key)
@@ -115,7 +125,12 @@ void want_point(const RemoteTable &table, const IdBytes &id, rows::Field key)
 
 void want_turn(const RemoteTable &table)
 {
-	wanted_collection(table).is_serial = true;
+	wanted_collection(table).serial |= rows::kTakesTurn;
+}
+
+void want_as_read(const RemoteTable &table)
+{
+	wanted_collection(table).serial |= rows::kTakesTurn | rows::kHasRead;
 }
 
 void want_load(const RemoteTable &table)
@@ -130,8 +145,12 @@ void take_reservations()
 		elog(ERROR, "could not generate a random number for a commit");
 	reserved.commit = random >> 1 | 1;
 	reserved.renewed = GetCurrentTimestamp();
-	for (WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next)
+	/* A second server must not refuse its commit after the first one has committed. */
+	const bool is_checked = IsolationIsSerializable() && !has_several_servers();
+	for (WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next) {
+		wanted->serial |= is_checked ? rows::kIsSerializable : 0;
 		reserve_collection(wanted);
+	}
 }
 
 Hold hold_on(const RemoteTable &table)

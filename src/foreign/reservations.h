@@ -18,6 +18,9 @@ void want_point(const RemoteTable &table, const IdBytes &id, rows::Field key);
 /* Only one commit at a time has a collection's turn. Writers that do not ask for it are not held up. */
 void want_turn(const RemoteTable &table);
 
+/* For a collection that a SERIALIZABLE transaction has read. It includes the turn. */
+void want_as_read(const RemoteTable &table);
+
 /* For inserts that rely on nothing. They reserve no points, but share a single node's transaction. */
 void want_load(const RemoteTable &table);
 

@@ -1,14 +1,10 @@
 /*
- * serial_commits.cpp: makes a SERIALIZABLE commit of the wrapper known to PostgreSQL's own check of serializability.
- *
- * On a single node, vecextd writes such a commit in one SERIALIZABLE transaction (cluster/collection/rows/
- * row_transaction.h). But other sessions have answered its reads. So that transaction calls vecext_serial_read() for
- * the tables that were read, before the wrapper repeats its reads (serial_reads.h). It then conflicts with each writer
- * of a view whose commit that repetition may miss.
+ * serial_commits.cpp: see serial_commits.h.
  */
-#include "pg/compat.h"
+#include "foreign/serial_commits.h"
 
 extern "C" {
+#include "access/relation.h"
 #include "access/table.h"
 #include "storage/lock.h"
 #include "storage/predicate.h"
@@ -43,17 +39,40 @@ void conflict_with_open_writers(Relation table, Snapshot snapshot)
 			CheckForSerializableConflictOut(table, lock.locktag.locktag_field1, snapshot);
 }
 
+/* Later writers meet the predicate lock. It comes first, so that no writer falls between the two steps. */
+void declare_read(Relation table)
+{
+	PredicateLockRelation(table, GetTransactionSnapshot());
+	conflict_with_open_writers(table, GetTransactionSnapshot());
+}
+
 } /* namespace */
 
-/* Later writers meet the predicate lock. It comes first, so that no writer falls between the two steps. */
+/* PostgreSQL would take a transaction without local writes for one that has read only from its snapshot. So this one
+ * declares a write to the foreign table, where nobody holds a predicate lock. */
+void declare_read_through(Oid foreign_table, const List *tables)
+{
+	if (Relation own = tables != NIL ? try_relation_open(foreign_table, AccessShareLock) : nullptr) {
+		CheckForSerializableConflictIn(own, nullptr, InvalidBlockNumber);
+		relation_close(own, NoLock);
+	}
+	for (int i = 0; i < list_length(tables); i++)
+		if (Relation table = try_table_open(list_nth_oid(tables, i), AccessShareLock)) {
+			declare_read(table);
+			table_close(table, NoLock);
+		}
+}
+
 VECEXT_FUNCTION(vecext_serial_read)
 {
-	Relation table = table_open(PG_GETARG_OID(0), AccessShareLock);
+	Relation table = try_table_open(PG_GETARG_OID(0), AccessShareLock);
+	if (table == nullptr)
+		ereport(ERROR,
+				(errcode(ERRCODE_UNDEFINED_TABLE), errmsg("relation with OID %u does not exist", PG_GETARG_OID(0))));
 	if (const AclResult access = pg_class_aclcheck(RelationGetRelid(table), GetUserId(), ACL_SELECT);
 		access != ACLCHECK_OK)
 		aclcheck_error(access, OBJECT_TABLE, RelationGetRelationName(table));
-	PredicateLockRelation(table, GetActiveSnapshot());
-	conflict_with_open_writers(table, GetActiveSnapshot());
+	declare_read(table);
 	table_close(table, NoLock);
 	PG_RETURN_VOID();
 }

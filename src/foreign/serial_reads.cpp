@@ -7,8 +7,10 @@
 
 #include "foreign/serial_reads.h"
 
+#include "foreign/own_tables.h"
 #include "foreign/reservations.h"
 #include "foreign/row_log.h"
+#include "foreign/serial_commits.h"
 #include "foreign/transaction.h"
 
 namespace vecext::foreign {
@@ -97,7 +99,14 @@ int serial_scans()
 void want_turns_of_reads()
 {
 	for (const SerialTable *table = serial.tables; table; table = table->next)
-		want_turn(table->remote);
+		want_as_read(table->remote);
+}
+
+void declare_unreserved_reads()
+{
+	for (const SerialTable *table = serial.tables; table; table = table->next)
+		if (hold_on(table->remote) == Hold::kNothing)
+			declare_read_through(table->table, own_tables_of(table->remote));
 }
 
 void repeat_serial_reads()

@@ -26,6 +26,10 @@ int serial_scans(); /* of this transaction */
 /* Names the collections to reservations.h. */
 void want_turns_of_reads();
 
+/* Makes this transaction a reader of this database's tables of the collections that no reservation holds. It comes
+ * before the repetition (serial_commits.h). */
+void declare_unreserved_reads();
+
 /* Raises 40001 if an answer has changed. */
 void repeat_serial_reads();
 

@@ -30,6 +30,7 @@ void check_reads_without_rows()
 		refuse_serial_snapshot_reads();
 		check_row_locks();
 	}
+	declare_unreserved_reads();
 	if (has_written || serial_scans() > 1)
 		repeat_serial_reads();
 }

@@ -66,7 +66,8 @@ private:
 				if (error.sqlstate() != model::kConcurrentChange)
 					return std::current_exception();
 				/* A failure to serialize is the client's to repeat, and no fault of the server. */
-				return std::make_exception_ptr(model::bad_request(error.what()).with_sqlstate(error.sqlstate()));
+				return std::make_exception_ptr(
+					model::bad_request(model::bare_text(error)).with_sqlstate(error.sqlstate()));
 			} catch (const std::exception &) {
 				return std::current_exception();
 			}

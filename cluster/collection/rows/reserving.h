@@ -16,7 +16,7 @@ namespace vecext::collection {
 struct WantedPoints {
 	uint64_t commit = 0;
 	std::vector<model::DeletePoints> points; /* only their ids and keys count; a layout can split this form */
-	bool is_serial = false;                  /* as in model::CommitStep */
+	bool is_serial = false;                  /* it also takes the collection's turn */
 	bool may_begin_again = true;             /* the commit holds no other points of the collection */
 
 	/* The collection's turn is kept by its first shard. Throws for an unknown shard key. */

@@ -50,22 +50,19 @@ void RowTransaction::lock(const State &state, const WantedPoints &wanted)
 	if (!state.shards.local().empty())
 		lock_rows(state.shards.local().front()->table(), {}); /* for the lock on the table */
 	if (wanted.is_serial)
-		take_serial_turn(state);
+		connection_.command(
+			fmt::format("SELECT pg_advisory_xact_lock({}, {})", kSerialTurnLock, state.stored.number & INT32_MAX));
 	for (auto &[shard, ids] : wanted.by_shard(state)) {
 		std::ranges::sort(ids);
 		lock_rows(state.shards.find_local(shard)->table(), ids);
 	}
 }
 
-/* An extension before 0.5.0 lacks the function. */
-void RowTransaction::take_serial_turn(const State &state)
+void RowTransaction::count_as_reader(const State &state)
 {
-	std::string sql =
-		fmt::format("SELECT pg_advisory_xact_lock({}, {})", kSerialTurnLock, state.stored.number & INT32_MAX);
 	if (postgres::has_own(kSerialRead))
 		for (const auto &shard : state.shards.local())
-			sql += "; SELECT " + postgres::own_call(kSerialRead, {postgres::quote_literal(shard->table())});
-	connection_.command(sql);
+			connection_.command("SELECT " + postgres::own_call(kSerialRead, {postgres::quote_literal(shard->table())}));
 }
 
 int64_t RowTransaction::write(const State &state, const shard::UpdatePart &part)

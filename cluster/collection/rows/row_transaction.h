@@ -28,8 +28,11 @@ public:
 	void await_locks_until(model::Deadline::Time until);
 
 	/* From then on, the columns cannot change. The caller must not wait for them again, since a change may be
-	 * waiting for this transaction. A serial commit counts as a reader of the whole collection. */
+	 * waiting for this transaction. */
 	void lock(const State &state, const WantedPoints &wanted);
+
+	/* Of the whole collection, for PostgreSQL's check. An extension before 0.5.0 cannot do that. */
+	void count_as_reader(const State &state);
 
 	/* Compares a guard under the rows' locks, and throws model::changed_since_read(). Returns how many points the
 	 * shard has gained. */
@@ -41,7 +44,6 @@ public:
 	Sequels sequels;
 
 private:
-	void take_serial_turn(const State &state);
 	postgres::Result lock_rows(const std::string &table, std::span<const model::PointId> ids);
 
 	postgres::Pool &pool_;

@@ -141,7 +141,11 @@ bool read_records(XLogReaderState *reader, const ReplayPosition &position)
 {
 	std::atomic<XLogRecPtr> &read = copy_directory()->wal_read;
 	const XLogRecPtr end = Min(position.begun, read + kWalBytesAtOnce);
-	XLogBeginRead(reader, read);
+	/* A record can end with its page. The next one then begins after a page header. */
+	XLogRecPtr first = read;
+	if (first % XLOG_BLCKSZ == 0)
+		first += XLogSegmentOffset(first, wal_segment_size) == 0 ? SizeOfXLogLongPHD : SizeOfXLogShortPHD;
+	XLogBeginRead(reader, first);
 	while (read < end) {
 		char *message = nullptr;
 		if (XLogReadRecord(reader, &message) == nullptr)

@@ -206,8 +206,8 @@ void begin_reorder(CustomScanState *node, EState *estate, int flags)
 	auto &state = *reinterpret_cast<ReorderState *>(node);
 	const auto *plan = castNode(CustomScan, node->ss.ps.plan);
 	outerPlanState(node) = ExecInitNode(outerPlan(plan), estate, flags);
-	state.plan = {bytes_at<ReorderKey>(plan->custom_private, 0), lsecond_node(List, plan->custom_private),
-				  lthird_node(List, plan->custom_private)};
+	state.plan = {bytes_at<ReorderKey>(plan->custom_private, 0), static_cast<List *>(lsecond(plan->custom_private)),
+				  static_cast<List *>(lthird(plan->custom_private))};
 	state.counts = ExecInitExprList(plan->custom_exprs, &node->ss.ps);
 	state.stored = ExecInitExtraTupleSlot(estate, ExecGetResultType(outerPlanState(node)), &TTSOpsMinimalTuple);
 	state.order.ssup_cxt = CurrentMemoryContext;

@@ -227,6 +227,8 @@ def serial_steps(draw, own, banks):
     """Reads, and then writes of points that no rival writes, so that nobody waits. A write's value is its name."""
     reads = [(draw.choice(banks), draw.choice((None, draw.sample(range(9), 2)))) for _ in range(draw.randrange(3))]
     written = draw.sample([(bank, point) for bank in banks for point in (own, own + 6)], draw.randrange(1, 3))
+    if len(reads) > 1 and draw.random() < 0.5:
+        written = []
     return [("read", *read) for read in reads] + [("write", *account) for account in written]
 
 
@@ -303,6 +305,27 @@ def test_serializable_transactions_on_different_collections_all_commit(pair):
         pair[0]("SELECT e.payload, w.payload FROM qdrant.east e JOIN qdrant.west w USING (id) WHERE id = 1"),
         [({"n": 4},) * 2],
     )
+
+
+def test_a_serializable_reader_cannot_see_an_order_that_never_was(servers, pair):
+    (late, other), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    for writer, reader in itertools.product(SCHEMAS, repeat=2):
+        late(f"{begin}; TABLE qdrant.east")
+        other(f"{begin}; {ADD.format(f'{writer}.east', 1)}; COMMIT")
+        other(f"{begin}; TABLE {reader}.east; COMMIT")
+        late.refuses("40001", f"{ADD.format('qdrant.east', 2)}; COMMIT")
+        late("ROLLBACK")
+
+
+def test_a_serializable_insert_is_no_reader(node):
+    viewer, inserter = Session(node), Session(node)
+    viewer.create("blind")
+    viewer("IMPORT FOREIGN SCHEMA qdrant LIMIT TO (blind) FROM SERVER vecextd INTO public")
+    begin = "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    viewer(f"{begin}; TABLE qdrant.blind; INSERT INTO qdrant.blind (id) VALUES (1)")
+    inserter(f"{begin}; INSERT INTO public.blind (id) VALUES (2); COMMIT")
+    viewer("COMMIT")
+    same(viewer.count("blind"), 2)
 
 
 def test_of_two_skewed_commits_at_one_moment_one_succeeds(pair):
