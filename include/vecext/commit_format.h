@@ -12,6 +12,9 @@
  * The commit's number is random, and not 0. Each answer is a receipt, which the collection's next step brings back.
  * So a peer keeps nothing between requests. A peer names the shards whose leaders hold points. A single node names
  * the transaction that holds them, which is the same for all its collections.
+ *
+ * A key that may only read a collection can declare its read in such a transaction. That kReserve has only kHasRead,
+ * and takes the route of reads with the URL parameter `step=true`.
  */
 #pragma once
 

@@ -76,12 +76,14 @@ Reply send_step(const WantedCollection &wanted, rows::Step step, rows::Share sha
 	out.number(share != rows::Share::kFurther ? wanted.serial : 0);
 	if (!points.empty())
 		out.append(points);
-	const char *path = rows_path(wanted.remote);
+	const bool only_reads = wanted.serial == rows::kHasRead;
+	const char *path = psprintf("%s%s", rows_path(wanted.remote), only_reads ? "&step=true" : "");
 	if (wanted.is_held()) /* the server then gives it memory ahead of the updates that wait for it */
 		path = psprintf("%s&commit=" UINT64_FORMAT, path, reserved.commit);
-	const Reply reply =
-		try_request(wanted.remote.endpoint,
-					{.method = "PUT", .path = path, .body = out.bytes(), .changes = step == rows::Step::kCommit});
+	const Reply reply = try_request(wanted.remote.endpoint, {.method = only_reads ? "POST" : "PUT",
+															 .path = path,
+															 .body = out.bytes(),
+															 .changes = step == rows::Step::kCommit});
 	pfree(out.text->data);
 	return reply;
 }
@@ -99,6 +101,23 @@ void reserve_collection(WantedCollection *wanted)
 		else if (reply.sqlstate == ERRCODE_INSUFFICIENT_PRIVILEGE || reply.body.ends_with(rows::kUnknownStep))
 			return;
 		else
+			raise_failure(reply);
+	}
+}
+
+/* Those that the key may only read, in the transaction that the others have begun. */
+void declare_refused_reads()
+{
+	const WantedCollection *open = reserved.collections;
+	while (open && open->transaction() == 0)
+		open = open->next;
+	for (const WantedCollection *wanted = reserved.collections; open && wanted; wanted = wanted->next) {
+		if (wanted->is_held() || !(wanted->serial & rows::kHasRead))
+			continue;
+		WantedCollection reader = *wanted;
+		reader.serial = rows::kHasRead;
+		reader.receipt = open->receipt;
+		if (const Reply reply = send_step(reader, rows::Step::kReserve); reply.sqlstate != 0)
 			raise_failure(reply);
 	}
 }
@@ -151,6 +170,8 @@ void take_reservations()
 		wanted->serial |= is_checked ? rows::kIsSerializable : 0;
 		reserve_collection(wanted);
 	}
+	if (is_checked)
+		declare_refused_reads();
 }
 
 Hold hold_on(const RemoteTable &table)

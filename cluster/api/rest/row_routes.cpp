@@ -44,8 +44,28 @@ Answer describe_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 	return result(out);
 }
 
+/* A transaction ends even if the alias has moved. */
+Answer take_commit_step(dispatch::Dispatcher &dispatcher, const Call &call, const model::CommitStep &step)
+{
+	const std::string name = step.step == rows::Step::kReserve ? checked_name(dispatcher, call) : collection_of(call);
+	return {Answer::kBare, dispatcher.take_commit_step(name, step, update_params(call)), 200,
+			"application/octet-stream"};
+}
+
+/* A key that may only read must not begin a transaction, or hold up a writer. */
+Answer take_step_of_reader(dispatch::Dispatcher &dispatcher, const Call &call)
+{
+	const model::CommitStep step(call.request.body);
+	if (step.step != rows::Step::kReserve || step.receipt.transaction == 0 || step.serial != rows::kHasRead ||
+		step.share != rows::Share::kAll || !step.points.empty())
+		throw model::bad_request("A reader's step can only declare a read in an open transaction");
+	return take_commit_step(dispatcher, call, step);
+}
+
 Answer read_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 {
+	if (query_flag(call, "step", false))
+		return take_step_of_reader(dispatcher, call);
 	model::ReadParams params = read_params(call);
 	params.patience.gone = call.request.hang_up ? call.request.hang_up->watch() : nullptr;
 	const model::RecallAim aim{query_fraction(call, "target_recall").value_or(0),
@@ -71,19 +91,10 @@ model::Payload checked_payload(std::string_view jsonb)
 	}
 }
 
-/* A transaction ends even if the alias has moved. */
-Answer take_commit_step(dispatch::Dispatcher &dispatcher, const Call &call)
-{
-	const model::CommitStep step(call.request.body);
-	const std::string name = step.step == rows::Step::kReserve ? checked_name(dispatcher, call) : collection_of(call);
-	return {Answer::kBare, dispatcher.take_commit_step(name, step, update_params(call)), 200,
-			"application/octet-stream"};
-}
-
 Answer write_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 {
 	if (rows::Reader(call.request.body).number() == rows::kStepVersion)
-		return take_commit_step(dispatcher, call);
+		return take_commit_step(dispatcher, call, model::CommitStep(call.request.body));
 	model::RowWrites writes(call.request.body);
 	writes.commit = query_integer(call, "commit", 1).value_or(0);
 	writes.replaces = query_flag(call, "replace", false);

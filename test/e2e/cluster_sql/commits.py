@@ -3,8 +3,11 @@
 SEED names the first seed of the random case, and SEEDS their number.
 """
 
+import base64
 import contextlib
+import hmac
 import itertools
+import json
 import os
 import random
 import threading
@@ -326,6 +329,22 @@ def test_a_serializable_insert_is_no_reader(node):
     inserter(f"{begin}; INSERT INTO public.blind (id) VALUES (2); COMMIT")
     viewer("COMMIT")
     same(viewer.count("blind"), 2)
+
+
+def test_a_key_that_may_only_read_a_collection_hides_no_skew(servers, pair):
+    access = [{"collection": "east", "access": "r"}, {"collection": "west", "access": "rw"}]
+    parts = [
+        base64.urlsafe_b64encode(json.dumps(part).encode()).rstrip(b"=")
+        for part in ({"alg": "HS256", "typ": "JWT"}, {"access": access})
+    ]
+    signature = base64.urlsafe_b64encode(hmac.digest(b"secret", b".".join(parts), "sha256")).rstrip(b"=")
+    (viewer, remote), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    remote(f"""CREATE SERVER limited FOREIGN DATA WRAPPER vecext_fdw OPTIONS (url '{servers[-1].url}');
+        CREATE USER MAPPING FOR PUBLIC SERVER limited OPTIONS (api_key '{b".".join([*parts, signature]).decode()}');
+        CREATE SCHEMA limited; IMPORT FOREIGN SCHEMA qdrant LIMIT TO (east, west) FROM SERVER limited INTO limited""")
+    viewer(f"{begin}; TABLE qdrant.west; {ADD.format('qdrant.east', 1)}")
+    remote(f"{begin}; TABLE limited.east; {ADD.format('limited.west', 1)}; COMMIT")
+    viewer.refuses("40001", "COMMIT")
 
 
 def test_of_two_skewed_commits_at_one_moment_one_succeeds(pair):
