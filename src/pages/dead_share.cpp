@@ -31,8 +31,10 @@ AutovacuumRule rule_of(Relation table)
 	AutovacuumRule rule;
 	if (table->rd_options == nullptr)
 		return rule;
-	const AutoVacOpts &own = reinterpret_cast<const StdRdOptions *>(table->rd_options)->autovacuum;
-	return {own.enabled, own.vacuum_threshold >= 0 ? own.vacuum_threshold : rule.base,
+	const auto *options = reinterpret_cast<const StdRdOptions *>(table->rd_options);
+	const AutoVacOpts &own = options->autovacuum;
+	return {own.enabled && options->vacuum_index_cleanup != STDRD_OPTION_VACUUM_INDEX_CLEANUP_OFF,
+			own.vacuum_threshold >= 0 ? own.vacuum_threshold : rule.base,
 			own.vacuum_scale_factor >= 0 ? own.vacuum_scale_factor : rule.scale};
 }
 
@@ -59,8 +61,8 @@ bool has_too_many_dead(Relation table, const AutovacuumRule &rule, double dead, 
 
 void call_autovacuum_if_due(Relation index, const IndexMethod &method)
 {
-	/* VACUUM reads the whole table. That costs about as much as indexing one of its rows in a few hundred. */
-	constexpr double kLeastOfThreshold = 0.01;
+	/* VACUUM skips the indexes if fewer of the table's pages have dead rows, and those may lie together. */
+	constexpr double kLeastDeadShare = 0.02;
 	constexpr double kAboveThreshold = 1.1; /* a running ANALYZE may be about to raise it */
 	constexpr size_t kSampledRows = 64;
 	const Oid id = index->rd_index->indrelid;
@@ -73,7 +75,7 @@ void call_autovacuum_if_due(Relation index, const IndexMethod &method)
 	const auto dead =
 		static_cast<double>(DatumGetInt64(DirectFunctionCall1(pg_stat_get_dead_tuples, ObjectIdGetDatum(id))));
 	ItemPointerData room[kSampledRows];
-	if (rule.is_enabled && dead > kLeastOfThreshold * threshold && dead <= threshold &&
+	if (rule.is_enabled && dead > kLeastDeadShare * table->rd_rel->reltuples && dead <= threshold &&
 		has_too_many_dead(table, rule, dead, method.sample_rows(index, {room, kSampledRows}))) {
 		const double missing = std::min<double>(kAboveThreshold * threshold - dead + 1, INT_MAX);
 		pgstat_update_heap_dead_tuples(table, -static_cast<int>(missing)); /* it subtracts */

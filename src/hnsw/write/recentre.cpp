@@ -1,6 +1,9 @@
 /*
  * recentre.cpp: see recentre.h.
  */
+#include <cmath>
+#include <numeric>
+
 #include "hnsw/write/recentre.h"
 
 extern "C" {
@@ -33,6 +36,23 @@ struct ValueSample {
 	double misfit;         /* of the centre */
 };
 
+/* Whether most rows lie in one direction from the centre. Otherwise a misfit only tells of a crowd of near copies, and a
+ * centre among those would spoil the codes of all other rows. */
+bool lie_on_one_side(std::span<const float> rows, std::span<const float> centre)
+{
+	constexpr double kLeastSquare = 0.5; /* of the mean direction; it is 0.6 at kMostMisfit */
+	const size_t dims = centre.size(), count = rows.size() / dims;
+	auto *sum = static_cast<double *>(palloc0(sizeof(double) * dims));
+	for (const float *row = rows.data(); row != rows.data() + rows.size(); row += dims) {
+		double square = 0;
+		for (size_t d = 0; d < dims; d++)
+			square += std::pow(double{row[d]} - centre[d], 2);
+		for (size_t d = 0; d < dims && square > 0; d++)
+			sum[d] += (double{row[d]} - centre[d]) / std::sqrt(square) / static_cast<double>(count);
+	}
+	return std::inner_product(sum, sum + dims, sum, 0.0) > kLeastSquare;
+}
+
 /* Leaves out few rows, unless most of the file is empty. The same state of an index gives the same sample. */
 ValueSample sample_values(Relation index, const MetaPage &meta, uint32 wanted)
 {
@@ -60,7 +80,8 @@ ValueSample sample_values(Relation index, const MetaPage &meta, uint32 wanted)
 		kernels().scale_f32(widened(format, value, row), scale, row, dims);
 	}
 	const std::span<float> drawn(rows, dims * count);
-	return {drawn, pg::value_or_raise(ivf::misfit_of_centre(drawn, {handle->space.centre, dims}))};
+	const std::span<const float> centre(handle->space.centre, dims);
+	return {drawn, lie_on_one_side(drawn, centre) ? pg::value_or_raise(ivf::misfit_of_centre(drawn, centre)) : 1};
 }
 
 const float *mean_of_rows(const float *rows, size_t count, size_t dims)
