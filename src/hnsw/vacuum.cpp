@@ -52,7 +52,6 @@ extern "C" {
 #include "hnsw/unindexed_marks.h"
 #include "pages/buffer_reuse.h"
 #include "pages/dead_share.h"
-#include "pages/free_space.h"
 #include "pg/injection.h"
 #include "pg/snapshot_age.h"
 
@@ -607,8 +606,6 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 	end_phases();
 	stats->num_pages = RelationGetNumberOfBlocks(index);
 	IndexFreeSpaceMapVacuum(index);
-	const double removed_share = stats->tuples_removed / Max(stats->tuples_removed + stats->num_index_tuples, 1);
-	pages::log_free_space(index, static_cast<uint64>(removed_share * stats->num_pages));
 	measure_after_vacuum(index);
 	return stats;
 }

@@ -4,9 +4,7 @@
 #include "pages/free_space.h"
 
 extern "C" {
-#include "access/xloginsert.h"
 #include "storage/freespace.h"
-#include "storage/smgr.h"
 }
 
 namespace vecext::pages {
@@ -27,16 +25,6 @@ void record_free_page(Relation index, BlockNumber block)
 	RecordPageWithFreeSpace(index, block, BLCKSZ - 1);
 	/* Searches of the map begin at its root, which else only VACUUM updates. */
 	FreeSpaceMapVacuumRange(index, block, block + 1);
-}
-
-void log_free_space(Relation index, uint64 freed)
-{
-	constexpr uint64 kFreedPerLogged = 8;
-	if (freed < kFreedPerLogged || !RelationNeedsWAL(index) || !smgrexists(RelationGetSmgr(index), FSM_FORKNUM))
-		return;
-	if (const BlockNumber blocks = RelationGetNumberOfBlocksInFork(index, FSM_FORKNUM);
-		freed >= kFreedPerLogged * blocks)
-		log_newpage_range(index, FSM_FORKNUM, 0, blocks, false);
 }
 
 /* TOAST keeps a table's rows below a quarter of a page. Our indexes have larger ones. */

@@ -111,7 +111,6 @@ void free_retired_pages(Relation index)
 		if (block < before.blocks)
 			pages::record_free_page(index, block);
 	}
-	pages::log_free_space(index, blocks.size());
 	pfree(blocks.begin());
 }
 
