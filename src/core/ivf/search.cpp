@@ -19,7 +19,7 @@ public:
 	ListSearch(Arena arena, const SearchOptions &options, RowTest &test, SearchCounters &counters)
 		: arena_(arena), options_(options), test_(&test), counters_(&counters),
 		  depth_(std::max(2 * options.wanted, options.wanted + 20)),
-		  deviations_(static_cast<float>(std::min(1.07 + 0.31 * std::log(options.effort), 4.0)))
+		  deviations_(static_cast<float>(std::min(1.07 + 0.31 * std::log(options.effort), 6.0)))
 	{
 		fresh_.init(arena, 0);
 		kept_.init(arena, 0);
