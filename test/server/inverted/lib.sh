@@ -14,7 +14,7 @@ prepare() { must -f "$repo/test/server/inverted/$value_type.sql" -f "$repo/test/
 new_table() {
 	must "DROP TABLE IF EXISTS items; ALTER SEQUENCE ids RESTART;
 		CREATE ${3:-} TABLE items (id bigint PRIMARY KEY, v $value_type)
-			WITH (vacuum_index_cleanup = on, vacuum_truncate = off);
+			WITH (vacuum_index_cleanup = on, vacuum_truncate = off, toast.vacuum_truncate = off);
 		CALL add_rows($1);
 		CREATE INDEX items_v ON items USING inverted ($indexed) WITH (pending_limit = ${2:-1000000})"
 }
