@@ -31,6 +31,7 @@
 
 namespace vecext::shard {
 
+struct OperationRecord;
 struct ReadTarget;
 
 struct ShardState {
@@ -110,6 +111,7 @@ private:
 	void record_under_locks(const ShardSchema &schema, CommitQueue::Group group,
 							std::span<const postgres::Statement> changes, std::chrono::milliseconds patience);
 	void record_sql_writes();
+	OperationRecord record_of(uint64_t operation) const;
 
 	std::shared_ptr<postgres::Pool> pool_;
 	ShardState state_;
@@ -117,6 +119,7 @@ private:
 	CommitQueue queue_;
 	std::timed_mutex writing_;
 	std::atomic<bool> is_in_doubt_ = false; /* the last transaction may still commit; set under writing_ */
+	uint64_t recorded_ = 0;                 /* the last operation that this object has committed, under writing_ */
 	OrderedCommits attached_commits_;
 	std::atomic<uint64_t> operation_;
 	std::atomic<uint64_t> points_;

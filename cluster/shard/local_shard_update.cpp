@@ -2,7 +2,7 @@
  * local_shard_update.cpp: updates of a shard on a single node.
  *
  * Every change is one statement of the form
- *   WITH changed AS (INSERT | UPDATE | DELETE ... RETURNING added) UPDATE shards ...
+ *   WITH changed AS (INSERT | UPDATE | DELETE ... RETURNING added), recorded AS (UPDATE shards ...) SELECT ...
  * which records the operation in the same transaction. Since updates of a shard
  * follow one another, the statement sees all that came before it.
  */
@@ -72,8 +72,7 @@ void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group, std
 			const UpdateTarget target{
 				.pool = *pool_, .table = table, .schema = schema, .version = number, .points = points_};
 			UpdateStatement change = update_statement(target, member->request.operation);
-			change.sql = recorded_change_sql(change.sql, state_.collection, state_.shard, number, &change.parameters,
-											 change.rows);
+			change.sql = recorded_change_sql(change.sql, record_of(number), &change.parameters, change.rows);
 			changes.push_back({std::move(change.parameters), std::move(change.sql)});
 			outcomes.push_back({number, change.missing});
 			if (may_miss_points(member->request.operation))
@@ -122,11 +121,23 @@ void LocalShard::fold_sql_writes(Time begin_until)
 
 void LocalShard::record_sql_writes()
 {
-	postgres::Statement change{postgres::Parameters(pool_->types()),
-							   take_sql_writes_sql(state_.collection, state_.shard)};
-	change.sql = recorded_change_sql(change.sql, state_.collection, state_.shard, operation_ + 1, &change.parameters);
-	std::vector changes{std::move(change)};
-	record_at_once(changes, postgres::Isolation::kReadCommitted);
+	for (;;) {
+		postgres::Statement change{postgres::Parameters(pool_->types()),
+								   take_sql_writes_sql(state_.collection, state_.shard)};
+		change.sql = recorded_change_sql(change.sql, record_of(operation_ + 1), &change.parameters);
+		std::vector changes{std::move(change)};
+		try {
+			return record_at_once(changes, postgres::Isolation::kReadCommitted);
+		} catch (const postgres::SqlError &error) {
+			if (error.sqlstate() != kOutdatedOperation)
+				throw;
+		}
+	}
+}
+
+OperationRecord LocalShard::record_of(uint64_t operation) const
+{
+	return {state_.collection, state_.shard, operation, recorded_};
 }
 
 /* Sessions that serve no reads keep the settings of begin_update_sql(), which is cheaper than setting them each time.
@@ -136,12 +147,11 @@ void LocalShard::record_at_once(std::vector<postgres::Statement> &changes, postg
 	const size_t operations = changes.size();
 	const bool serves_reads = &pool_->updates() == pool_.get();
 	if (serves_reads)
-		changes.insert(changes.begin(), postgres::Statement{.sql = std::string(kPreferIndexes) +
-																   ", set_config('lock_timeout', '100ms', true)"});
+		changes.insert(changes.begin(), postgres::Statement{.sql = update_settings_sql()});
 	record(operations, [&](postgres::Connection &connection) {
 		if (!serves_reads) {
 			connection.set("enable_seqscan", "off");
-			connection.set("lock_timeout", "100ms");
+			connection.set("lock_timeout", kUpdateLockTimeout);
 		}
 		return connection.execute_all(changes, model::kNoDeadline, nullptr, isolation);
 	});
@@ -182,16 +192,19 @@ void LocalShard::record(size_t operations, const std::function<postgres::Result(
 	};
 	try {
 		const postgres::Result result = pool_->updates().run(model::kNoDeadline, run);
-		if (result.rows() != 1)
-			throw model::internal("the shard is not in the catalog");
+		recorded_ = number;
 		is_in_doubt_ = operation_ == number; /* after a repetition */
 		set_counters(number, static_cast<uint64_t>(result.integer(0, 0)));
 	} catch (const postgres::SqlError &error) {
-		if (error.sqlstate() == kOutdatedOperation) { /* as when the pool has repeated a group that was committed */
+		/* The pool has repeated a group that was committed, or the server has lost commits. */
+		if (error.sqlstate() == kOutdatedOperation) {
+			recorded_ = 0;
 			const std::string sql = last_operation_sql(state_.collection, state_.shard);
 			const postgres::Result stored =
 				pool_->updates().execute(model::kNoDeadline, sql, postgres::Parameters(pool_->types()));
-			operation_ = static_cast<uint64_t>(stored.integer(0, 0));
+			if (stored.rows() == 0)
+				throw model::internal("the shard is not in the catalog");
+			operation_ = std::max(operation_.load(), static_cast<uint64_t>(stored.integer(0, 0)));
 		}
 		throw;
 	} catch (const model::Error &) {

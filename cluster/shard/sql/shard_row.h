@@ -11,6 +11,7 @@
 
 #include <fmt/core.h>
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -26,10 +27,22 @@ inline std::string in_last_lap(std::string_view own)
 					   own);
 }
 
+/* The same for a writer that has recorded an operation, which saves the lookup. `lap` is the lap_of() that operation.
+ * No row matches if the server has lost it. */
+inline std::string from_lap(std::string_view own, std::string_view lap)
+{
+	return fmt::format("{} AND lap >= {}", own, lap);
+}
+
+inline int64_t lap_of(uint64_t operation)
+{
+	return static_cast<int64_t>(operation / kLapOperations);
+}
+
 /* For the SET clause. A repair may move the operation back, but the lap never falls. */
 inline std::string assign_operation(std::string_view operation)
 {
-	return fmt::format("operation = {0}, lap = lap + (operation / {1} <> {0} / {1})::int", operation, kLapOperations);
+	return fmt::format("operation = {0}, lap = greatest(lap, {0} / {1})", operation, kLapOperations);
 }
 
 } /* namespace vecext::shard */

@@ -430,10 +430,15 @@ UpdateStatement update_statement(const UpdateTarget &target, const model::Update
 	return statement;
 }
 
+std::string update_settings_sql()
+{
+	return fmt::format("{}, set_config('lock_timeout', '{}', true)", kPreferIndexes, kUpdateLockTimeout);
+}
+
 std::string begin_update_sql(bool is_serializable)
 {
-	return fmt::format("{}{}SET LOCAL lock_timeout = '100ms'; {}", postgres::kBeginBlock,
-					   is_serializable ? "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; " : "", kPreferIndexes);
+	return fmt::format("{}{}{}", postgres::kBeginBlock,
+					   is_serializable ? "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; " : "", update_settings_sql());
 }
 
 std::string take_sql_writes_sql(uint64_t collection, uint32_t shard)
@@ -444,27 +449,28 @@ std::string take_sql_writes_sql(uint64_t collection, uint32_t shard)
 
 std::string last_operation_sql(uint64_t collection, uint32_t shard)
 {
-	return fmt::format("SELECT coalesce(max(operation), 0) FROM {}.shards WHERE collection = {} AND shard = {}",
-					   kStorageSchema, collection, shard);
+	return fmt::format("SELECT operation FROM {}.shards WHERE collection = {} AND shard = {}", kStorageSchema,
+					   collection, shard);
 }
 
 /* The count is below 0 if the API deletes what SQL has written and the counter does not have yet. */
-std::string recorded_change_sql(const std::string &change, uint64_t collection, uint32_t shard, uint64_t operation,
+std::string recorded_change_sql(const std::string &change, const OperationRecord &record,
 								postgres::Parameters *parameters, ChangedRows rows)
 {
 	const char *added = rows == ChangedRows::kAny ? "sum(added)" : "added"; /* an aggregate is slow to start */
-	const std::string number = parameters->add_integer(static_cast<int64_t>(operation));
+	const std::string number = parameters->add_integer(static_cast<int64_t>(record.operation));
+	const std::string lap = parameters->add_integer(lap_of(record.earlier));
 	const auto write = [&] {
-		return fmt::format(") UPDATE {}.shards SET {},"
-						   " points = points + coalesce((SELECT {} FROM changed), 0)"
-						   " + CASE WHEN operation > {} THEN qdrant_storage.fail('{}', 'an outdated write was "
-						   "refused')::int ELSE 0 END"
-						   " WHERE {} RETURNING greatest(points, 0)",
-						   kStorageSchema, assign_operation(number), added, number, kOutdatedOperation,
-						   in_last_lap(fmt::format("collection = {} AND shard = {}", collection, shard)));
+		const std::string own = fmt::format("collection = {} AND shard = {}", record.collection, record.shard);
+		return fmt::format("), recorded AS (UPDATE {0}.shards SET {1},"
+						   " points = points + coalesce((SELECT {2} FROM changed), 0)"
+						   " WHERE {3} AND operation <= {4} RETURNING greatest(points, 0))"
+						   " SELECT coalesce((TABLE recorded), {0}.fail('{5}', 'an outdated write was refused')::int)",
+						   kStorageSchema, assign_operation(number), added, from_lap(own, lap), number,
+						   kOutdatedOperation);
 	};
-	const std::string &record = kept_text(std::tuple(collection, shard, parameters->size(), rows), write);
-	return "WITH changed AS (" + change + record;
+	return "WITH changed AS (" + change +
+		   kept_text(std::tuple(record.collection, record.shard, parameters->size(), rows), write);
 }
 
 } /* namespace vecext::shard */

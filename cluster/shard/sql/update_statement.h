@@ -57,7 +57,13 @@ UpdateStatement update_statement(const UpdateTarget &target, const model::Update
  * go on reading all of a long one. */
 inline constexpr char kPreferIndexes[] = "SELECT set_config('enable_seqscan', 'off', true)";
 
-/* Begins a transaction with kPreferIndexes. It awaits locks only for a moment, as postgres::retry_on_lock() needs it. */
+/* The lock_timeout of updates. They await locks only for a moment, as postgres::retry_on_lock() needs it. */
+inline constexpr char kUpdateLockTimeout[] = "100ms";
+
+/* One statement that sets both for its transaction. */
+std::string update_settings_sql();
+
+/* Begins a transaction with those settings. */
 std::string begin_update_sql(bool is_serializable = false);
 
 /* A change that deletes the notes of what SQL has written, and returns the points that they added. */
@@ -65,11 +71,19 @@ std::string take_sql_writes_sql(uint64_t collection, uint32_t shard);
 
 inline constexpr char kOutdatedOperation[] = "VX003"; /* an SQLSTATE */
 
+/* No row if the catalog lacks the shard. */
 std::string last_operation_sql(uint64_t collection, uint32_t shard);
 
-/* On a single node: runs a change, records it as that operation, and returns the shard's number of points.
- * It raises kOutdatedOperation if a later operation is recorded already. */
-std::string recorded_change_sql(const std::string &change, uint64_t collection, uint32_t shard, uint64_t operation,
+struct OperationRecord {
+	uint64_t collection;
+	uint32_t shard;
+	uint64_t operation;
+	uint64_t earlier; /* an operation that was recorded, or 0. A recent one makes the statement faster. */
+};
+
+/* On a single node: runs a change, records it as that operation, and returns the shard's number of points. It raises
+ * kOutdatedOperation if a later operation is recorded already, and may do so if the earlier one has been lost. */
+std::string recorded_change_sql(const std::string &change, const OperationRecord &record,
 								postgres::Parameters *parameters, ChangedRows rows = ChangedRows::kAny);
 
 } /* namespace vecext::shard */
