@@ -212,18 +212,26 @@ def upsert(node, ids, payload, query=""):
     return node.request("PUT", f"{PATH}/points?wait=true{query}", points(ids, payload))
 
 
+HURDLE = """CREATE FUNCTION wait_at_hurdle() RETURNS trigger LANGUAGE plpgsql SET lock_timeout = 0
+AS 'BEGIN PERFORM pg_advisory_xact_lock_shared(7); RETURN NULL; END'"""
+
+
 def check_shared_commits(*nodes):
-    """Updates pile up behind a lock. A constraint refuses the bad one, which no check before its statement can see."""
+    """Updates pile up behind one that a trigger holds. A table's lock would time out and send them back to pause.
+
+    A constraint refuses the bad update, which no check before its statement can see."""
     for node in nodes:
         with psycopg.connect(node.conninfo) as session:
+            session.execute(HURDLE)
             names = tables(session)
             for table in names:
                 session.execute(f"ALTER TABLE {table} ADD CHECK ((payload ->> 'n')::int > 0)")
+                session.execute(f"CREATE TRIGGER hurdle BEFORE INSERT ON {table} EXECUTE FUNCTION wait_at_hurdle()")
 
     def pile_up(payloads):
         with ThreadPoolExecutor(len(payloads)) as pool, contextlib.ExitStack() as locks:
             for each in nodes:
-                locks.enter_context(transaction(each, "LOCK {} IN SHARE MODE"))
+                locks.enter_context(psycopg.connect(each.conninfo)).execute("SELECT pg_advisory_xact_lock(7)")
             answers = [pool.submit(upsert, node, [next(IDS)], payload) for payload in payloads]
             time.sleep(0.5)  # no state shows that an update has joined the queue
         return [answer.result().status for answer in answers]
@@ -239,10 +247,33 @@ def check_shared_commits(*nodes):
     wait_until(shares_commits, seconds=30)
     statuses = pile_up([{"n": 1}] * 6 + [{"n": "bad"}] + [{"n": 1}] * 5)
     same([status == 200 for status in statuses], [True] * 6 + [False] + [True] * 5)
+    for node in nodes:
+        node.psql("DROP FUNCTION wait_at_hurdle CASCADE")
 
 
 def test_a_node_shares_commits_and_a_bad_update_fails_alone(single):
     check_shared_commits(single)
+
+
+def test_updates_go_on_after_postgresql_has_lost_commits(single):
+    """As after a failover to a standby that lagged. SQL puts the shard's row back by any number of operations."""
+    path, draw, ids = "/collections/forgetful", random.Random(FIRST_SEED), itertools.count()
+    own = "collection = (SELECT number FROM qdrant_storage.collections WHERE name = 'forgetful')"
+    single.put(path, CONFIG | {"shard_number": 1})
+
+    def upserts(count):
+        answers = [single.put(f"{path}/points?wait=true", points([next(ids)], {})) for _ in range(count)]
+        return [answer["operation_id"] for answer in answers]
+
+    numbers = []
+    for _ in range(4):
+        numbers += upserts(draw.randint(33, 70))
+        left = draw.randrange(numbers[-1])
+        single.psql(f"UPDATE qdrant_storage.shards SET operation = {left}, lap = {left // 32} WHERE {own}")
+    numbers += upserts(1)
+    same(numbers, sorted(set(numbers)))
+    same(single.psql(f"SELECT operation, points FROM qdrant_storage.shards WHERE {own}"), f"{numbers[-1]}|{next(ids)}")
+    single.delete(path)
 
 
 def test_a_client_may_close_its_half_of_the_connection(single):
