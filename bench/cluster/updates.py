@@ -109,7 +109,7 @@ class Side:
         return float(spent / 1e6 / len(requests))
 
     def upsert_cpu(self) -> float:
-        return self.cpu_of(list(self.upserts(max(UPSERTS // 250, 5))))
+        return self.cpu_of(list(self.upserts(max(UPSERTS // 1000, 5))))
 
     def record(self, measure: str, value: float, unit: str = "") -> None:
         record(self.name, f"{self.setup}: {measure}", value, unit)
@@ -141,7 +141,8 @@ def measure_rate(sides: Sequence[Side]) -> None:
 
 
 def measure_cpu(sides: Sequence[Side]) -> None:
-    for side, (cpu,) in medians(sides, 3 * TURNS, lambda side: [side.upsert_cpu()]).items():
+    """The machine's speed drifts within a second, so the turns are short."""
+    for side, (cpu,) in medians(sides, 15 * TURNS, lambda side: [side.upsert_cpu()]).items():
         side.record("one client, CPU for an upsert", cpu, "ms")
 
 
@@ -149,7 +150,7 @@ def measure_snapshot(sides: Sequence[Side]) -> None:
     def cpu(side: Side) -> float:
         """A merge that lags behind the load would be counted too."""
         side.sql("SELECT hnsw_merge(c.oid) FROM pg_class c JOIN pg_am a ON a.oid = relam WHERE amname = 'hnsw'")
-        return medians([side], ROUNDS, lambda side: [side.upsert_cpu()])[side][0]
+        return medians([side], 3 * TURNS, lambda side: [side.upsert_cpu()])[side][0]
 
     def fill(side: Side) -> int:
         end = time.monotonic() + OLDER_PATIENCE
