@@ -46,27 +46,23 @@ BitmapHeapPath *cheapest_bitmap(List *paths, Relids outer = nullptr)
 BitmapHeapPath *known_bitmap_path(const RelOptInfo *rel, const List *indexes)
 {
 	const BitmapHeapPath *known = cheapest_bitmap(rel->pathlist);
-	if (known == nullptr || list_difference_ptr(indexes_of_path(&known->path), indexes) != NIL)
+	if (known == nullptr)
 		return nullptr;
+	ListCell *cell;
+	foreach (cell, index_scans_of_path(known->bitmapqual))
+		if (!list_member_ptr(indexes, lfirst_node(IndexPath, cell)->indexinfo))
+			return nullptr;
 	BitmapHeapPath *copy = makeNode(BitmapHeapPath);
 	*copy = *known;
 	return copy;
 }
 
-struct OverlapSearch {
-	PlannerInfo *root;
-	IndexOptInfo *index;
-};
-
-bool has_overlap(Node *node, void *context)
+bool has_overlap(PlannerInfo *root, IndexOptInfo *index)
 {
-	const auto *search = static_cast<const OverlapSearch *>(context);
-	if (node == nullptr)
-		return false;
-	if (IsA(node, ScalarArrayOpExpr))
-		return is_overlap_operator(castNode(ScalarArrayOpExpr, node)->opno);
-	return match_overlap(search->root, search->index, reinterpret_cast<Expr *>(node)) != nullptr ||
-		   pg::walk_expression(node, has_overlap, context);
+	return has_node(extract_actual_clauses(index->indrestrictinfo, false), [&](Node *node) {
+		return IsA(node, ScalarArrayOpExpr) ? is_overlap_operator(castNode(ScalarArrayOpExpr, node)->opno)
+											: match_overlap(root, index, reinterpret_cast<Expr *>(node)) != nullptr;
+	});
 }
 
 /* An inverted index needs a condition besides the served one. Without any, a partial one would offer all of its rows. */
@@ -81,10 +77,8 @@ List *bitmap_indexes(PlannerInfo *root, const RelOptInfo *rel, const RestrictInf
 			index->indrestrictinfo =
 				list_delete_ptr(list_copy(index->indrestrictinfo), const_cast<RestrictInfo *>(served));
 		}
-		OverlapSearch search = {root, index};
-		if (is_exact_inverted(index)
-				? has_overlap(reinterpret_cast<Node *>(extract_actual_clauses(index->indrestrictinfo, false)), &search)
-				: index->amhasgetbitmap && !is_approximate_inverted(index))
+		if (is_exact_inverted(index) ? has_overlap(root, index)
+									 : index->amhasgetbitmap && !is_approximate_inverted(index))
 			indexes = lappend(indexes, index);
 	}
 	return indexes;
@@ -239,15 +233,6 @@ List *index_scans_of_path(Path *path)
 	foreach (cell, parts)
 		scans = list_concat(scans, index_scans_of_path(static_cast<Path *>(lfirst(cell))));
 	return scans;
-}
-
-List *indexes_of_path(const Path *path)
-{
-	List *indexes = NIL;
-	ListCell *cell;
-	foreach (cell, index_scans_of_path(const_cast<Path *>(path)))
-		indexes = lappend(indexes, lfirst_node(IndexPath, cell)->indexinfo);
-	return indexes;
 }
 
 double bitmap_rows(const RelOptInfo *rel, const BitmapHeapPath *bitmap)

@@ -32,9 +32,8 @@ const FilterPaths *filter_paths(PlannerInfo *root, RelOptInfo *rel, const Restri
 const FilterPaths *with_join_bitmap(PlannerInfo *root, RelOptInfo *rel, const RestrictInfo *served, Relids outer,
 									const FilterPaths *own);
 
-/* The IndexPaths of an index scan or a bitmap scan, from left to right, and their IndexOptInfos. */
+/* The IndexPaths of an index scan or a bitmap scan, from left to right. */
 List *index_scans_of_path(Path *path);
-List *indexes_of_path(const Path *path);
 
 /* Rows that the bitmap is expected to have; -1 for null. */
 double bitmap_rows(const RelOptInfo *rel, const BitmapHeapPath *bitmap);

@@ -21,6 +21,7 @@ extern "C" {
 }
 
 #include "pg/row_set.h"
+#include "search/plan/query_level.h"
 #include "search/run/key_list.h"
 
 namespace vecext::search {
@@ -69,10 +70,9 @@ bool has_repeatable_scan(const PlannerInfo *root, const RelOptInfo *rel)
 }
 
 /* A bound on a distance has one, and an index may answer that approximately. */
-bool has_float_operator(Node *node, void *)
+bool is_float_operator(Node *node)
 {
-	return node != nullptr && ((IsA(node, OpExpr) && castNode(OpExpr, node)->opresulttype == FLOAT8OID) ||
-							   pg::walk_expression(node, has_float_operator, nullptr));
+	return IsA(node, OpExpr) && castNode(OpExpr, node)->opresulttype == FLOAT8OID;
 }
 
 Node *for_first_table(const void *expression, const RelOptInfo *rel)
@@ -183,8 +183,7 @@ JoinKeys join_keys(PlannerInfo *root, const RelOptInfo *rel, Relids outer)
 {
 	if (bms_membership(root->all_baserels) == BMS_SINGLETON)
 		return {NIL, true};
-	const RelOptInfo *named =
-		IS_OTHER_REL(rel) ? root->simple_rel_array[bms_singleton_member(rel->top_parent_relids)] : rel;
+	const RelOptInfo *named = root->simple_rel_array[bms_singleton_member(named_relation(rel))];
 	if (is_on_nullable_side(root, named))
 		return {};
 	JoinWalk walk = {root, bms_union(named->relids, outer)};
@@ -215,7 +214,7 @@ bool can_list_keys(const PlannerInfo *root, const RelOptInfo *other)
 {
 	return has_repeatable_scan(root, other) && (!contain_leaked_vars(all_conditions(other)) ||
 												(planner_rt_fetch(other->relid, root)->securityQuals == NIL &&
-												 !has_float_operator(all_conditions(other), nullptr)));
+												 !has_node(all_conditions(other), is_float_operator)));
 }
 
 Expr *array_of_keys(PlannerInfo *root, const RelOptInfo *other, Expr *key, int64 most)

@@ -40,7 +40,8 @@ bool is_rejecting_search(const Path *path)
 
 bool is_ordered_search(const Path *path)
 {
-	return is_ordered_graph_path(path) || is_remote_search(path, false) || is_rejecting_search(path);
+	return (is_vector_path(path) && path->pathkeys != NIL && is_approximate(index_of_path(path))) ||
+		   is_remote_search(path, false) || is_rejecting_search(path);
 }
 
 bool has_path(const PlannerInfo *root, bool (*is_wanted)(const Path *))

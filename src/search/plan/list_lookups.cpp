@@ -36,25 +36,17 @@ struct FromLevel {
 	const FromLevel *outer;
 };
 
-bool orders_a_graph(Oid op)
+bool orders_a_graph(Node *node)
 {
-	CatCList *uses = SearchSysCacheList1(AMOPOPID, ObjectIdGetDatum(op));
+	if (!IsA(node, OpExpr) || castNode(OpExpr, node)->opresulttype != FLOAT8OID)
+		return false;
+	CatCList *uses = SearchSysCacheList1(AMOPOPID, ObjectIdGetDatum(castNode(OpExpr, node)->opno));
 	const bool orders = std::ranges::any_of(std::span(uses->members, uses->n_members), [](const CatCTup *use) {
 		const auto *entry = reinterpret_cast<Form_pg_amop>(GETSTRUCT(&use->tuple));
 		return entry->amoppurpose == AMOP_ORDER && is_hnsw_method(entry->amopmethod);
 	});
 	ReleaseSysCacheList(uses);
 	return orders;
-}
-
-bool has_graph_distance(Node *node, void *context)
-{
-	if (node == nullptr)
-		return false;
-	if (IsA(node, OpExpr) && castNode(OpExpr, node)->opresulttype == FLOAT8OID &&
-		orders_a_graph(castNode(OpExpr, node)->opno))
-		return true;
-	return pg::walk_expression(node, has_graph_distance, context);
 }
 
 bool has_graph(const RangeTblEntry *source)
@@ -82,7 +74,7 @@ bool may_be_searched(const Var *column, const FromLevel &own)
 	bool is_limited = false, has_distance = false;
 	for (const FromLevel *level = &own; level != nullptr; level = level->outer) {
 		is_limited |= level->query->sortClause != NIL && has_limit(level->query);
-		has_distance |= has_graph_distance(reinterpret_cast<Node *>(level->query->targetList), nullptr);
+		has_distance |= has_node(level->query->targetList, orders_a_graph);
 	}
 	return is_limited && has_distance && has_graph(rt_fetch(column->varno, own.query->rtable));
 }

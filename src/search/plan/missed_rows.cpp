@@ -336,12 +336,6 @@ Miss miss_around(const PlannerInfo *root, const Miss &inner, Effect effect)
 	return miss;
 }
 
-/* The relation as the query names it, of which `rel` may be a partition. */
-Relids named_relation(const RelOptInfo *rel)
-{
-	return rel->top_parent_relids != nullptr ? rel->top_parent_relids : rel->relids;
-}
-
 } /* namespace */
 
 bool is_missed_by_joins(const PlannerInfo *root, const RelOptInfo *rel)

@@ -40,13 +40,6 @@ bool has_volatile_subplan(Node *node, void *context)
 	return pg::walk_expression(node, has_volatile_subplan, context);
 }
 
-bool find_parameter(Node *node, void *kind)
-{
-	if (node != nullptr && IsA(node, Param))
-		return castNode(Param, node)->paramkind == *static_cast<ParamKind *>(kind);
-	return node != nullptr && pg::walk_expression(node, find_parameter, kind);
-}
-
 } /* namespace */
 
 QueryPlace place_of(const PlannerInfo *root)
@@ -88,19 +81,19 @@ bool is_volatile(const PlannerInfo *root, Expr *expression)
 	return contain_volatile_functions(node) || has_volatile_subplan(node, root->glob);
 }
 
-bool has_parameter(Node *expression, ParamKind kind)
+bool has_parameter(const void *expression, ParamKind kind)
 {
-	return find_parameter(expression, &kind);
+	return has_node(expression,
+					[&](Node *node) { return IsA(node, Param) && castNode(Param, node)->paramkind == kind; });
 }
 
 bool knows_values(const List *conditions)
 {
 	ListCell *cell;
-	foreach (cell, conditions) {
-		auto *condition = reinterpret_cast<Node *>(lfirst_node(RestrictInfo, cell)->clause);
-		if (has_parameter(condition, PARAM_EXTERN) || has_parameter(condition, PARAM_EXEC))
+	foreach (cell, conditions)
+		if (const Expr *clause = lfirst_node(RestrictInfo, cell)->clause;
+			has_parameter(clause, PARAM_EXTERN) || has_parameter(clause, PARAM_EXEC))
 			return false;
-	}
 	return true;
 }
 

@@ -32,6 +32,20 @@ inline bool has_joins(const PlannerInfo *root)
 	return bms_membership(root->all_baserels) == BMS_MULTIPLE;
 }
 
+/* The relation as the query names it, of which `rel` may be a partition. */
+inline Relids named_relation(const RelOptInfo *rel)
+{
+	return IS_OTHER_REL(rel) ? rel->top_parent_relids : rel->relids;
+}
+
+/* Whether `test` holds for an expression or any of its parts, outside of subqueries. */
+template <class Test> bool has_node(const void *expression, Test test)
+{
+	auto *node = static_cast<Node *>(const_cast<void *>(expression));
+	const pg::NodeTest visit = [](Node *part, void *own) { return has_node(part, *static_cast<Test *>(own)); };
+	return node != nullptr && (test(node) || pg::walk_expression(node, visit, &test));
+}
+
 /* Whether row-level security keeps rows from the query. */
 bool hides_rows(const PlannerInfo *root);
 
@@ -39,7 +53,7 @@ bool hides_rows(const PlannerInfo *root);
 bool is_volatile(const PlannerInfo *root, Expr *expression);
 
 /* PARAM_EXTERN is a parameter of a generic plan. PARAM_EXEC is a value of an outer row or of a subquery. */
-bool has_parameter(Node *expression, ParamKind kind);
+bool has_parameter(const void *expression, ParamKind kind);
 
 /* Whether these RestrictInfos were estimated for the values asked for, and not for average ones. */
 bool knows_values(const List *conditions);

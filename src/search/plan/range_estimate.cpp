@@ -75,7 +75,7 @@ double estimate_share(PlannerInfo *root, const DistanceRange &range)
 void note_risk_of_bound(PlannerInfo *root, const DistanceRange &range)
 {
 	const IndexOptInfo *index = range.form.index;
-	if (has_parameter(reinterpret_cast<Node *>(range.bound), PARAM_EXTERN))
+	if (has_parameter(range.bound, PARAM_EXTERN))
 		risk_of_bounds += index->rel->pages * seq_page_cost +
 						  index->rel->tuples * (cpu_tuple_cost + uncounted_distance_cost(root, index));
 }

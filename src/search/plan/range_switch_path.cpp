@@ -57,7 +57,7 @@ bool can_race(PlannerInfo *root, Relids leading)
 			return false;
 		const Path *path = without_projection(rel->cheapest_total_path);
 		is_searched |= is_vector_path(path) && !goal_of_path(path).ordered && is_graph_or_lists(index_of_path(path)) &&
-					   bms_equal(IS_OTHER_REL(rel) ? rel->top_parent_relids : rel->relids, leading);
+					   bms_equal(named_relation(rel), leading);
 	}
 	return is_searched && !is_volatile(root, reinterpret_cast<Expr *>(root->parse));
 }

@@ -53,13 +53,6 @@ bool looks_at_last_row(const Query *query, const WindowFunc *function)
 	}
 }
 
-bool has_function_of_all(Node *node, void *query)
-{
-	if (node == nullptr || !IsA(node, WindowFunc))
-		return node != nullptr && pg::walk_expression(node, has_function_of_all, query);
-	return looks_at_last_row(static_cast<const Query *>(query), reinterpret_cast<const WindowFunc *>(node));
-}
-
 /* Whether rows in the order of the scan need no full sort to be in the order of `keys`. */
 bool follows_scan(const PlannerInfo *root, const List *keys)
 {
@@ -261,8 +254,11 @@ bool aggregates_all_rows(const PlannerInfo *root)
 	if (root->parse->hasAggs || place_of(root).kind == QueryPlace::Kind::kMinMax)
 		return true;
 	for (; root != nullptr; root = root->parent_root) {
-		Query *query = root->parse;
-		if (query->hasWindowFuncs && has_function_of_all(reinterpret_cast<Node *>(query->targetList), query))
+		const Query *query = root->parse;
+		const auto needs_all = [&](Node *node) {
+			return IsA(node, WindowFunc) && looks_at_last_row(query, castNode(WindowFunc, node));
+		};
+		if (query->hasWindowFuncs && has_node(query->targetList, needs_all))
 			return true;
 		if (has_limit(query))
 			return false; /* what is around it sees no more */

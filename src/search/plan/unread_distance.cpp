@@ -16,6 +16,7 @@ extern "C" {
 #include "nodes/nodeFuncs.h"
 }
 
+#include "search/plan/query_level.h"
 #include "search/plan/search_goal.h"
 
 namespace vecext::search {
@@ -42,14 +43,6 @@ const Plan *source_of(const Plan *end)
 	return ties ? nullptr : outerPlan(end);
 }
 
-/* Whether an expression is another, or is made of it, as 1 - distance is. */
-bool has_part(Node *expression, void *part)
-{
-	if (expression == nullptr)
-		return false;
-	return equal(expression, part) || pg::walk_expression(expression, has_part, part);
-}
-
 /* `end` gives the rows of a query. */
 void leave_out_unread(const Plan *end)
 {
@@ -61,7 +54,7 @@ void leave_out_unread(const Plan *end)
 	foreach (cell, plan->targetlist) {
 		auto *entry = lfirst_node(TargetEntry, cell);
 		Node *column = reinterpret_cast<Node *>(entry->expr);
-		if (entry->resjunk && has_part(column, order))
+		if (entry->resjunk && has_node(column, [&](Node *part) { return equal(part, order); }))
 			entry->expr =
 				reinterpret_cast<Expr *>(makeNullConst(exprType(column), exprTypmod(column), exprCollation(column)));
 	}

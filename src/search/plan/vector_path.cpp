@@ -93,13 +93,6 @@ Ordering ordering_of(PlannerInfo *root, const RelOptInfo *rel)
 
 /* ---- goals ---- */
 
-List *append_goal(List *goals, const SearchGoal &goal)
-{
-	auto *copy = static_cast<SearchGoal *>(palloc(sizeof(SearchGoal)));
-	*copy = goal;
-	return lappend(goals, copy);
-}
-
 SearchGoal *goal_at(const ListCell *cell)
 {
 	return static_cast<SearchGoal *>(lfirst(cell));
@@ -113,7 +106,7 @@ List *order_goals(PlannerInfo *root, const List *indexes)
 	foreach (cell, indexes) {
 		SearchGoal goal = {};
 		if (match_order(root, lfirst_node(IndexOptInfo, cell), &goal))
-			goals = append_goal(goals, goal);
+			goals = lappend(goals, candidates::create<SearchGoal>(goal));
 	}
 	return goals;
 }
@@ -126,7 +119,7 @@ List *range_goals(PlannerInfo *root, const List *indexes, const List *conditions
 		foreach (index, indexes) {
 			SearchGoal goal = {};
 			if (match_range(root, lfirst_node(IndexOptInfo, index), lfirst_node(RestrictInfo, condition), &goal))
-				goals = append_goal(goals, goal);
+				goals = lappend(goals, candidates::create<SearchGoal>(goal));
 		}
 	return goals;
 }
@@ -467,7 +460,7 @@ Path *exact_search_for(PlannerInfo *root, SearchGoal goal, Relids outer)
 		add_overlap(root, &goal, joined);
 	else if (goal.ranged && may_miss_rows(root, rel))
 		return nullptr; /* a search within the bound need not be exact */
-	return static_cast<Path *>(linitial(paths_of(root, rel, append_goal(NIL, goal))));
+	return static_cast<Path *>(linitial(paths_of(root, rel, list_make1(candidates::create<SearchGoal>(goal)))));
 }
 
 } /* namespace vecext::search */

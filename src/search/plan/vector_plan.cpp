@@ -154,8 +154,7 @@ bool serves_exists(const PlannerInfo *root, const SearchGoal &goal)
 	ListCell *cell;
 	foreach (cell, root->join_info_list)
 		if (const SpecialJoinInfo *join = lfirst_node(SpecialJoinInfo, cell);
-			join->jointype == JOIN_SEMI &&
-			bms_equal(join->syn_righthand, IS_OTHER_REL(rel) ? rel->top_parent_relids : rel->relids))
+			join->jointype == JOIN_SEMI && bms_equal(join->syn_righthand, named_relation(rel)))
 			return true;
 	return false;
 }
@@ -181,19 +180,12 @@ FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const Fi
 	};
 }
 
-bool has_operator_of(Node *node, void *form)
-{
-	if (node != nullptr && IsA(node, RestrictInfo))
-		node = reinterpret_cast<Node *>(castNode(RestrictInfo, node)->clause);
-	return node != nullptr &&
-		   ((IsA(node, OpExpr) && castNode(OpExpr, node)->opno == static_cast<DistanceForm *>(form)->ordering) ||
-			pg::walk_expression(node, has_operator_of, form));
-}
-
 SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &goal)
 {
 	List *const filter = filter_of(goal, rel->baserestrictinfo);
-	DistanceForm form = goal.form;
+	const auto is_distance = [&](Node *node) {
+		return IsA(node, OpExpr) && castNode(OpExpr, node)->opno == goal.form.ordering;
+	};
 	return {
 		.ordered = goal.ordered,
 		.nulls_first = goal.ordered && goal.nulls_first,
@@ -208,7 +200,7 @@ SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &g
 		.exact = goal.exact,
 		.sorted_above = places_late_rows(root),
 		.knows_values = goal.outer == nullptr && knows_values(filter),
-		.has_floor = has_operator_of(reinterpret_cast<Node *>(filter), &form),
+		.has_floor = has_node(extract_actual_clauses(filter, false), is_distance),
 		.function = get_opcode(goal.form.ordering),
 	};
 }
@@ -422,11 +414,6 @@ IndexOptInfo *index_of_path(const Path *path)
 bool is_vector_path(const Path *path)
 {
 	return IsA(path, CustomPath) && reinterpret_cast<const CustomPath *>(path)->methods == &path_methods;
-}
-
-bool is_ordered_graph_path(const Path *path)
-{
-	return is_vector_path(path) && path->pathkeys != NIL && is_approximate(index_of_path(path));
 }
 
 } /* namespace vecext::search */

@@ -12,7 +12,6 @@ namespace vecext::search {
 CustomPath *make_vector_path(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &filter);
 
 bool is_vector_path(const Path *path);
-bool is_ordered_graph_path(const Path *path);
 
 /* Of a path that make_vector_path() made. */
 SearchGoal &goal_of_path(const Path *path);
