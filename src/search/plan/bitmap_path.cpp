@@ -117,12 +117,30 @@ BitmapHeapPath *new_bitmap_path(PlannerInfo *root, RelOptInfo *rel, const List *
 	return found;
 }
 
+/* PostgreSQL leaves out a further index if it expects few rows without it. But @@ and && are dear to test on a row, so
+ * their indexes always follow. The search reads them only if its count of the rows makes that worth it. */
+BitmapHeapPath *with_overlaps(PlannerInfo *root, RelOptInfo *rel, const List *usable, BitmapHeapPath *bitmap)
+{
+	ListCell *cell, *scan;
+	foreach (cell, bitmap != nullptr ? usable : NIL) {
+		IndexOptInfo *index = lfirst_node(IndexOptInfo, cell);
+		bool is_missing = is_exact_inverted(index);
+		foreach (scan, is_missing ? index_scans_of_path(bitmap->bitmapqual) : NIL)
+			is_missing &= lfirst_node(IndexPath, scan)->indexinfo->indexoid != index->indexoid;
+		if (const BitmapHeapPath *own = is_missing ? new_bitmap_path(root, rel, list_make1(index)) : nullptr) {
+			BitmapAndPath *both = create_bitmap_and_path(root, rel, list_make2(bitmap->bitmapqual, own->bitmapqual));
+			bitmap = create_bitmap_heap_path(root, rel, &both->path, nullptr, 1, 0);
+		}
+	}
+	return bitmap;
+}
+
 BitmapHeapPath *own_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable)
 {
 	if (rel->baserestrictinfo == NIL || !is_bitmap_of_use(rel))
 		return nullptr;
 	BitmapHeapPath *known = known_bitmap_path(rel, usable);
-	return known != nullptr ? known : new_bitmap_path(root, rel, usable);
+	return with_overlaps(root, rel, usable, known != nullptr ? known : new_bitmap_path(root, rel, usable));
 }
 
 /* One has the conditions that always hold. Each condition with a bypass is added to those in a bitmap of its own,
@@ -131,7 +149,7 @@ void add_list_bitmaps(PlannerInfo *root, RelOptInfo *rel, List *usable, FilterPa
 {
 	constexpr int kMostBitmaps = 6;
 	const auto add_if_smaller = [&](const List *added, RestrictInfo *bypassable, BitmapHeapPath *rival) {
-		BitmapHeapPath *found = new_bitmap_path(root, rel, usable, added);
+		BitmapHeapPath *found = with_overlaps(root, rel, usable, new_bitmap_path(root, rel, usable, added));
 		if (found == nullptr || (rival != nullptr && bitmap_rows(rel, found) >= bitmap_rows(rel, rival)))
 			return rival;
 		paths->list_bitmaps = lappend(paths->list_bitmaps, found);

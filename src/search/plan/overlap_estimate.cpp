@@ -83,10 +83,12 @@ bool may_see_estimate(PlannerInfo *root, const IndexOptInfo *info, Relation inde
 /* Negative if the index cannot tell. */
 double share_by_index(PlannerInfo *root, IndexOptInfo *info, Relation index, Node *operand)
 {
-	/* A search for the best rows ends early however many match, and a sort of the matches does not. So no guess may
-	 * favour the sort, and this common query is spared the estimate. */
+	/* A search for the best rows answers one such condition itself, and ends early however many match. So no guess may
+	 * favour a sort, and this common query is spared the estimate. */
 	SearchGoal goal = {};
-	const bool is_ranked = match_order(root, info, &goal);
+	if (match_order(root, info, &goal))
+		add_overlap(root, &goal);
+	const bool is_ranked = goal.ordered && (goal.overlap == nullptr || equal(goal.overlap_operand, operand));
 	if (is_ranked && has_limit(root->parse) && bms_membership(root->all_baserels) == BMS_SINGLETON)
 		return kHalfOfRows;
 	const Const *value =
