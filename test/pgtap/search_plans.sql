@@ -90,6 +90,33 @@ SELECT is(search_of($$EXECUTE by_json ('{}')$$)->>'Rows in Bitmap', NULL, 'a wid
 SELECT is(search_of($$EXECUTE by_json ('{"n": 7}')$$)->>'Rows in Bitmap', '40', 'a narrow one does');
 DROP INDEX whole_payload;
 
+-- A descending similarity puts the rows without a vector first. The graph lacks them.
+INSERT INTO chunk SELECT 4000 + i, i, jsonb_build_object('plain', i) FROM generate_series(1, 3) i;
+CREATE FUNCTION ids_of(statement text) RETURNS int[] LANGUAGE plpgsql AS $$
+DECLARE
+	ids int[];
+BEGIN
+	EXECUTE format('SELECT ARRAY(%s)', statement) INTO ids;
+	RETURN ids;
+END $$;
+CREATE FUNCTION is_null_first(condition text, wanted int) RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE
+	statement text := format('SELECT id FROM chunk WHERE %s ORDER BY 1 - (v <=> q()) DESC LIMIT %s', condition, wanted);
+	nulls int[] := ids_of(format('SELECT id FROM chunk WHERE v IS NULL AND %s LIMIT %s', condition, wanted));
+	ids int[] := ids_of(statement);
+BEGIN
+	RETURN NEXT is(ARRAY(SELECT unnest(ids[:cardinality(nulls)]) ORDER BY 1), nulls, statement || ': NULL comes first');
+	RETURN NEXT is(count(DISTINCT id)::int, wanted, statement || ': no row comes twice') FROM unnest(ids) id;
+	RETURN NEXT cmp_ok((search_of(statement)->'Distances Computed')::int, '<', 2000, statement || ': not all rows are measured');
+END $$;
+SELECT is_null_first(condition, wanted) FROM unnest(ARRAY[2, 10]) wanted,
+	unnest(ARRAY['true', 'id % 4002 > 0', 'id % 4000 > 3', 'random() < 2', 'document <= 3']) condition;
+SELECT is(search_of('SELECT id FROM chunk WHERE document = 2 ORDER BY 1 - (v <=> q()) DESC LIMIT 3')->>'Strategy', 'exact over bitmap',
+	'a narrow filter needs no scan for them');
+SELECT is(count(*) || ' ' || count(DISTINCT id), '4003 4003', 'reading to the end gives each row once')
+FROM (SELECT id FROM chunk JOIN (VALUES (0), (1)) parity (bit) ON id % 2 + bit = 1 ORDER BY 1 - (v <=> q()) DESC LIMIT 5000) all_rows;
+DELETE FROM chunk WHERE v IS NULL;
+
 SET enable_sort = off;
 SET jit = off;
 SET enable_seqscan = off;

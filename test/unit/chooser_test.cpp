@@ -166,6 +166,17 @@ TEST(Chooser, ShrinksABitmapIfMostMembersFail)
 	}
 }
 
+TEST(Chooser, ListsNoBitmapOfAllRowsBesideAShortWalk)
+{
+	ImaginedSearch search;
+	search.rows = search.members = 300000;
+	search.matches = 40;
+	search.density = 20;
+	search.run();
+	EXPECT_EQ(search.strategies, Strategies{Strategy::kLazy});
+	EXPECT_FALSE(search.is_listed);
+}
+
 TEST(Chooser, WalksPastRejectedNearestRows)
 {
 	ImaginedSearch search;

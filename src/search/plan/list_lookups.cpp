@@ -74,7 +74,7 @@ bool may_be_searched(const Var *column, const FromLevel &own)
 	bool is_limited = false, has_distance = false;
 	for (const FromLevel *level = &own; level != nullptr; level = level->outer) {
 		is_limited |= level->query->sortClause != NIL && has_limit(level->query);
-		has_distance |= has_node(level->query->targetList, orders_a_graph);
+		has_distance |= has_node(list_make2(level->query->targetList, level->query->jointree), orders_a_graph);
 	}
 	return is_limited && has_distance && has_graph(rt_fetch(column->varno, own.query->rtable));
 }

@@ -89,8 +89,7 @@ double Chooser::measuring_cost() const
 	const candidates::IndexCosts &index = situation_.index;
 	const double distances = known_.matches * index.distance, members = known_.members;
 	if (!has_bitmap())
-		return known_.pages * (table.page + TableCosts::kScannedPage) + known_.rows * (TableCosts::kRow + table.test) +
-			   distances;
+		return table.scan(known_) + known_.rows * table.test + distances;
 	const double pages = listing_ ? listing_->pages : -known_.pages * std::expm1(-members / known_.pages);
 	const double row = TableCosts::kRow + (listing_ && !listing_->has_whole_filter ? table.test : 0);
 	const double in_order = pages * table.page + members * row + distances;
@@ -160,7 +159,7 @@ bool Chooser::try_listing()
 		return false;
 	const double cost = listing_cost(), lazy = rest_of_walk();
 	const double steered = lazy * expected_walk(true) / expected_walk(false);
-	const bool pays = std::min((cost + measuring_cost()) / kRiskOfWalk, cost + steered) < lazy ||
+	const bool pays = (is_selective() && std::min((cost + measuring_cost()) / kRiskOfWalk, cost + steered) < lazy) ||
 					  (cost < work_at_stake() && 4 * known_.members < known_.rows);
 	const double budget = pays && 2 * cost <= affordable() ? listing_budget() : work_at_stake() / 2;
 	if (budget <= 3 * failed_budget_)
@@ -223,7 +222,7 @@ void Chooser::take_turn()
 			   share() >= kLeastShareAmong && kExactOverAmong * among < exact &&
 			   2 * (spent_ - expected_walk(is_listed)) >= among) {
 		strategy_ = Strategy::kAmong;
-	} else if (strategy_ == Strategy::kLazy && is_listed && 2 * known_.members < known_.rows) {
+	} else if (strategy_ == Strategy::kLazy && is_listed && is_selective()) {
 		strategy_ = Strategy::kSteered;
 	}
 }

@@ -69,6 +69,9 @@ struct TableCosts {
 	{
 	}
 
+	/* Of reading all rows, without testing them. */
+	double scan(const FilterEstimates &table) const { return table.pages * (page + kScannedPage) + table.rows * kRow; }
+
 	double test = 0;  /* the filter on one row */
 	double page = 0;  /* in the order of the table */
 	double fetch = 0; /* one row anywhere, with its test */
@@ -145,6 +148,8 @@ public:
 
 private:
 	bool has_bitmap() const { return known_.members >= 0; }
+	/* A bitmap of most rows saves little, in a walk or beside a scan of the table. */
+	bool is_selective() const { return 2 * known_.members < known_.rows; }
 	double walk_cost(double share, double tested) const;
 	double shortest_walk() const;
 	double expected_walk(bool is_steered) const;

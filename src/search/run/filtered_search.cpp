@@ -64,23 +64,48 @@ void end_table_scan(Batch &batch)
 		table_endscan(std::exchange(batch.table_scan, nullptr));
 }
 
+/* A scan gives rows as they come. In an order, that suits only those without a vector. */
+bool scans_for_null_rows(const FilteredSearch &search)
+{
+	return search.batch.table_scan != nullptr && search.query.spec.ordered;
+}
+
 bool next_of_table(FilteredSearch &search, TupleTableSlot *slot)
 {
-	while (table_scan_getnextslot(search.batch.table_scan, ForwardScanDirection, slot)) {
+	FilteredTable &table = *search.table;
+	const bool only_null = scans_for_null_rows(search);
+	while (search.batch.table_scan != nullptr &&
+		   table_scan_getnextslot(search.batch.table_scan, ForwardScanDirection, slot)) {
 		CHECK_FOR_INTERRUPTS();
-		if (search.table->passes(search.plan.quals, slot) && !was_returned(search.returned, slot->tts_tid)) {
-			search.returned.current = {0, slot->tts_tid, DistanceRank::kNull, false, true}; /* not measured */
-			return true;
-		}
+		if ((only_null && !slot_attisnull(slot, table.column)) || !table.passes(search.plan.quals, slot) ||
+			was_returned(search.returned, slot->tts_tid))
+			continue;
+		if (only_null)
+			search.returned.keys.push_back(pg::row_at(slot->tts_tid));
+		const candidates::Distance unmeasured = table.order.of_null();
+		search.returned.current = {unmeasured.value, slot->tts_tid, unmeasured.rank, false, true};
+		return true;
 	}
 	end_table_scan(search.batch);
 	return false;
 }
 
+/* It computes no distance and reads no TOAST. It goes only as far as rows are asked for. */
+void begin_scan_for_null_rows(FilteredSearch &search)
+{
+	begin_strategy(search, Strategy::kTable);
+	note_strategy(search);
+	search.batch.table_scan = table_beginscan(search.table->relation, search.table->snapshot, 0, nullptr);
+	search.query.spec.unindexed &= ~candidates::kNullRows;
+}
+
 void search_from_nearest(FilteredSearch &search)
 {
 	Chooser &chooser = search.race->chooser;
-	search.race->begin(search.method->prepare());
+	const WalkOffer offer = search.method->prepare();
+	search.race->begin(offer);
+	if (offer.needs_null_rows && !is_exact(chooser.strategy()))
+		return begin_scan_for_null_rows(search);
 	while (!is_exact(chooser.strategy()) && !search.plan.is_called_off()) {
 		begin_strategy(search, chooser.strategy());
 		const candidates::Stop stop = search.method->walk();
@@ -103,7 +128,7 @@ void search_from_nearest(FilteredSearch &search)
 void next_batch(FilteredSearch &search)
 {
 	MemoryContext caller = MemoryContextSwitchTo(search.query_context);
-	if (!search.query.begun) {
+	if (search.race == nullptr) {
 		pgstat_count_index_scan(search.plan.index);
 		PredicateLockRelation(search.plan.index, search.table->snapshot);
 		search.table->order = {search.query.spec.nulls_first, search.query.spec.nan_first};
@@ -113,7 +138,7 @@ void next_batch(FilteredSearch &search)
 		search_from_nearest(search);
 	search.method->finish_batch();
 	MemoryContextSwitchTo(caller);
-	search.query.begun = true;
+	search.query.begun |= !scans_for_null_rows(search);
 	std::make_heap(search.batch.rows.begin(), search.batch.rows.end(), comes_later(search));
 }
 
@@ -166,9 +191,9 @@ void end_search(FilteredSearch &search)
 
 bool next_filtered_row(FilteredSearch &search, TupleTableSlot *slot)
 {
-	while (!next_of_batch(search, slot)) {
+	while (!next_of_batch(search, slot) && !next_of_table(search, slot)) {
 		if (search.batch.complete || passes_none(search.query) || search.plan.is_called_off())
-			return search.batch.table_scan != nullptr && next_of_table(search, slot);
+			return false;
 		next_batch(search);
 	}
 	return true;

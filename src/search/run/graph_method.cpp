@@ -168,7 +168,10 @@ WalkOffer GraphMethod::prepare()
 	candidates::IndexCosts costs = hnsw::walk_costs(index_, walk);
 	if (spec.has_floor) /* the nearest matches lie all around the query, and do not lead to each other */
 		costs.among = HUGE_VAL;
-	return {costs, walk.k, is_certain && !search_.walks_exactly, search_.walks_exactly};
+	/* An expression costs as much as a distance, and must not be computed before the conditions. */
+	const bool needs_null_rows = coverage_.null_rows && !settings_.everything && search_.table->column != 0;
+	return {costs, walk.k, is_certain && !search_.walks_exactly && !needs_null_rows, search_.walks_exactly,
+			needs_null_rows};
 }
 
 /* The rows of a later search are compared with those that were returned. A range without a LIMIT is one batch. */

@@ -80,13 +80,17 @@ FetchedKeys *create_keys(const EState *execution)
 	return new (MemoryContextAlloc(execution->es_query_cxt, sizeof(FetchedKeys))) FetchedKeys{.memory = memory};
 }
 
-/* The planner's unit stands for several times as much CPU in a scan of a table as in reads at random. */
+/* The planner's unit stands for more CPU in a scan of a table than in reads at random. It also prices LIKE and the
+ * operators of JSON like plain comparisons, which are the leakproof ones. */
 Cost uncounted_cost(const Plan *plan)
 {
+	constexpr double kDearConditions = 6;
 	check_stack_depth();
 	if (plan == nullptr)
 		return 0;
-	return IsA(plan, SeqScan) ? plan->total_cost : uncounted_cost(outerPlan(plan)) + uncounted_cost(innerPlan(plan));
+	if (IsA(plan, SeqScan))
+		return plan->total_cost * (contain_leaked_vars(reinterpret_cast<Node *>(plan->qual)) ? kDearConditions : 1);
+	return uncounted_cost(outerPlan(plan)) + uncounted_cost(innerPlan(plan));
 }
 
 } /* namespace */
@@ -127,6 +131,7 @@ KeyList::KeyList(const ScalarArrayOpExpr *condition, Expr *lookup, PlanState *pa
 		parent->subPlan = lappend(parent->subPlan, subplan);
 		subquery_ = subplan->planstate;
 		parameters_ = subquery_->plan->extParam;
+		total_cost_ = subquery_->plan->total_cost + uncounted_cost(subquery_->plan);
 	} else {
 		array_expression_ = ExecInitExpr(list_, parent);
 		parameters_ = pull_paramids(list_);
@@ -173,8 +178,8 @@ double KeyList::fetch_cost(double most) const
 	if (fetched_->slots != nullptr || lookup_ == nullptr)
 		return 0;
 	const Plan *plan = subquery_->plan;
-	const double planned = plan->startup_cost + (plan->total_cost + uncounted_cost(plan) - plan->startup_cost) *
-													std::min(most / plan->plan_rows, 1.0);
+	const double planned =
+		plan->startup_cost + (total_cost_ - plan->startup_cost) * std::min(most / plan->plan_rows, 1.0);
 	const double cost = std::max(std::min(most, 2 * length()) / kKeysPerLookup, planned / kCostOfLookup);
 	return most < length() ? 2 * cost : cost; /* the next step reads those keys again */
 }

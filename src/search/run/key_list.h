@@ -39,10 +39,8 @@ public:
 	double length() const;
 	/* Of fetching up to `most` keys, in lookups. It is 0 if all are fetched, or if there is no lookup. */
 	double fetch_cost(double most) const;
-	/* Whether it still looks its keys up one by one. */
-	bool lacks_keys() const { return fetch_cost(1) > 0; }
-	/* Whether rows pass that a join will drop, because its keys are not fetched yet. */
-	bool lets_all_pass() const { return lets_all_pass_ && lacks_keys(); }
+	/* Whether it is a join's list, and not fetched yet. */
+	bool lets_all_pass() const { return lets_all_pass_ && fetch_cost(1) > 0; }
 	/* The distinct keys other than NULL. The array is valid until they are forgotten. */
 	Datum array();
 
@@ -62,6 +60,7 @@ private:
 	ExprState *operand_, *lookup_, *array_expression_ = nullptr;
 	PlanState *parent_, *subquery_ = nullptr;
 	Bitmapset *parameters_;
+	Cost total_cost_ = 0; /* of the subquery */
 	Oid type_, collation_;
 	bool lets_all_pass_; /* until it is fetched */
 	int16 type_length_;

@@ -302,11 +302,21 @@ bool ListFilter::rescan() const
 	return withheld_keys;
 }
 
-bool ListFilter::has_list_that(bool (KeyList::*holds)() const) const
+double ListFilter::fetch_cost() const
+{
+	double cost = 0;
+	ListCell *cell;
+	foreach (cell, terms_)
+		if (const KeyList *keys = filter_node_at(cell).keys)
+			cost += keys->fetch_cost(HUGE_VAL);
+	return cost;
+}
+
+bool ListFilter::lets_all_pass() const
 {
 	ListCell *cell;
 	foreach (cell, terms_)
-		if (const KeyList *keys = filter_node_at(cell).keys; keys != nullptr && (keys->*holds)())
+		if (const KeyList *keys = filter_node_at(cell).keys; keys != nullptr && keys->lets_all_pass())
 			return true;
 	return false;
 }

@@ -63,7 +63,11 @@ public:
 	void supply_keys(const List *bitmaps, const List *key_terms);
 	/* True if a bitmap has left out keys because of a fixed term. That term may have changed. */
 	bool rescan() const;
-	bool has_list_that(bool (KeyList::*holds)() const) const;
+	/* Of the keys that are still looked up one by one, in lookups. */
+	double fetch_cost() const;
+	bool lacks_keys() const { return fetch_cost() > 0; }
+	/* Whether rows pass that a join will drop, because its keys are not fetched yet. */
+	bool lets_all_pass() const;
 
 	/* The rest may fetch lists and evaluate fixed terms. */
 

@@ -35,7 +35,7 @@ FilterEstimates estimates_for_today(const FilteredSearch &search)
 
 Race::Race(FilteredSearch &search)
 	: chooser(estimates_for_today(search), *this), search_(search), before_(search.stats),
-	  lacks_keys_(search.bitmap.lists->has_list_that(&KeyList::lacks_keys))
+	  lacks_keys_(search.bitmap.lists->lacks_keys())
 {
 	pg_prng_seed(&search.table->random, 0);
 }
@@ -61,7 +61,7 @@ void Race::begin(const WalkOffer &offer)
 	const bool filtered = search_.plan.filter != nullptr;
 	/* These settings ask for the index, as in pgvector. */
 	const bool is_asked_for = (!enable_seqscan || !enable_sort) && !query.begun && offer.sought <= kMostRowsOnRequest;
-	const Situation situation = {
+	Situation situation = {
 		.index = offer.costs,
 		.table = table,
 		.sought = offer.sought,
@@ -71,6 +71,8 @@ void Race::begin(const WalkOffer &offer)
 		.walks_first = !filtered && (is_asked_for || offer.is_never_dearer || filter_strategy != kChooseStrategy),
 		.forced = filter_strategy,
 	};
+	if (offer.needs_null_rows)
+		situation.index.start += table.scan(chooser.known());
 	chooser.begin(situation, work(offer.costs, table.fetch));
 }
 
@@ -78,7 +80,7 @@ bool Race::is_spent(const candidates::Effort &effort)
 {
 	const Situation &situation = chooser.situation();
 	const PlanBitmap &bitmap = search_.bitmap;
-	if (lacks_keys_ && bitmap.plans != NIL && !bitmap.lists->has_list_that(&KeyList::lacks_keys)) {
+	if (lacks_keys_ && bitmap.plans != NIL && !bitmap.lists->lacks_keys()) {
 		lacks_keys_ = false;
 		chooser.expect_members(
 			bitmap.lists->size_of(static_cast<PlanState *>(linitial(bitmap.plans)), search_.query.estimates.rows)
@@ -184,7 +186,7 @@ void Race::test_random_row(Sample &sample, bool of_bitmap)
 
 void Race::draw(Sample &sample)
 {
-	if (!search_.bitmap.lists->has_list_that(&KeyList::lets_all_pass))
+	if (!search_.bitmap.lists->lets_all_pass())
 		test_random_row(sample, search_.bitmap.members != nullptr);
 }
 

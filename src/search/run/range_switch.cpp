@@ -43,8 +43,10 @@ struct OrderedRival final : RivalPlan {
 	{
 		constexpr double kGrowth = 2.5, kGrowthOfPaused = 1.1, kLeastReward = 64;
 		const bool goes_on = can_pause && changed_hashes == NIL && tried > 0;
-		earned += rows;
-		if (has_won || earned < (goes_on ? kGrowthOfPaused : kGrowth) * tried)
+		const double paid = std::fmin(rows, start);
+		start -= paid;
+		earned += rows - paid;
+		if (has_won || start > 0 || earned < (goes_on ? kGrowthOfPaused : kGrowth) * tried)
 			return;
 		left = earned - (goes_on ? tried : 0);
 		tried = earned;
@@ -141,6 +143,9 @@ void give_budget(PlanState *node, OrderedRival *rival, Bitmapset **relations)
 	for (PlanState *part : appended_plans(node))
 		give_budget(part, rival, relations);
 	if (IsA(node, IndexScanState) || IsA(node, IndexOnlyScanState)) {
+		ListCell *cell = nullptr;
+		foreach (cell, node->subPlan)
+			rival->hashes_lists |= lfirst_node(SubPlanState, cell)->subplan->useHashTable;
 		node->qual =
 			&candidates::create<BudgetedScan>(BudgetedScan{{}, quals_with_lists(node), node->ExecProcNodeReal, rival})
 				 ->in_place_of_quals;

@@ -69,6 +69,8 @@ public:
 
 	bool has_won = false;         /* nobody needs the rows of the search any more */
 	bool has_dear_filter = false; /* such as a procedural function, whose time nobody knows */
+	bool hashes_lists = false;    /* whole, for its first row */
+	double start = 0;             /* the rows that the search must spend before the first turn */
 
 protected:
 	~RivalPlan() = default;
@@ -117,7 +119,7 @@ struct ScanQuery {
 	/* Set by the first batch. */
 	bool drops_late_rows;  /* those that are found after a farther one was returned */
 	FmgrInfo *by_operator; /* measures rows where their order must be exact; else null */
-	bool begun;            /* that batch has been searched */
+	bool begun;            /* that batch has been searched; a scan for NULL rows is none */
 };
 
 /* No row passes a comparison with NULL. */
@@ -158,6 +160,7 @@ struct WalkOffer {
 	double sought;                /* rows */
 	bool misses_rows;             /* that are wanted, so only an exact strategy is right */
 	bool is_never_dearer = false; /* than the table, without a filter */
+	bool needs_null_rows = false; /* a scan of the table must give them before a walk */
 };
 
 /* What differs between the kinds of index. Each batch starts in the query's memory context, and a method may switch to

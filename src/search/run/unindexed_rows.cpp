@@ -31,12 +31,15 @@ Coverage coverage_of(const ScanQuery &query, const hnsw::IndexSearch *index, con
 	coverage.range = hnsw::kNoRange;
 	coverage.huge_rows = (facts.unindexed & candidates::kHugeRows) != 0;
 	coverage.nan_rows = (facts.unindexed & candidates::kNanRows) != 0 && query.spec.ranged && query.spec.scale < 0;
+	const uint32 first_rows = facts.unindexed & query.spec.unindexed;
 	coverage.exact_only = needs_every_row(query.spec) || (coverage.nan_rows && query.estimates.limit <= 0) ||
-						  further_keys_decide || (facts.unindexed & query.spec.unindexed) != 0 ||
+						  further_keys_decide || (first_rows & ~candidates::kNullRows) != 0 ||
 						  facts.odd_query == candidates::kHugeRows ||
 						  (coverage.huge_rows && std::isinf(facts.huge_rows_from));
 	if (query.spec.ranged)
 		set_range(coverage, query, index, facts);
+	coverage.null_rows = first_rows != 0 && !coverage.exact_only && facts.odd_query == 0;
+	coverage.exact_only |= first_rows != 0;
 	return coverage;
 }
 

@@ -16,6 +16,7 @@ struct Coverage {
 	bool huge_rows;  /* the table may have rows that are too long for the index */
 	bool nan_rows;   /* it may have rows of zero norm that pass the range */
 	bool exact_only; /* only an exact strategy finds all rows */
+	bool null_rows;  /* that is only because rows without a vector come first */
 };
 
 Coverage coverage_of(const ScanQuery &query, const hnsw::IndexSearch *index, const hnsw::IndexFacts &facts);

@@ -542,8 +542,12 @@ bool give_rival(PlanState *node, const Bitmapset *relations, RivalPlan *rival)
 		!bms_is_member(static_cast<int>(plan_of(&state->css)->scan.scanrelid), relations))
 		return false;
 	constexpr double kOperatorsOfProcedure = 100; /* its default COST */
+	constexpr double kRowsPerLookup = 2;
 	state->search.plan.rival = rival;
 	rival->has_dear_filter |= state->plan.estimates.operators >= kOperatorsOfProcedure;
+	/* A search that looks its keys up may end for less than the rival's first row. */
+	if (rival->hashes_lists)
+		rival->start = kRowsPerLookup * state->lists.fetch_cost();
 	return true;
 }
 

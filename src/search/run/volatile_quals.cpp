@@ -39,7 +39,7 @@ void collect_passing(VolatileQuals *state, FilteredSearch *search, TupleTableSlo
 
 bool next_passed_row(VolatileQuals *state, FilteredSearch *search, TupleTableSlot *slot)
 {
-	if (!search->query.begun)
+	if (search->race == nullptr)
 		state->passed.init(pg::context_arena(search->query_context), 0);
 	if (state->passed.empty())
 		collect_passing(state, search, slot);

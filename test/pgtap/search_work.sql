@@ -1,0 +1,73 @@
+-- search_work.sql: a search reads the indexes and lists of keys that save work, and no others.
+SELECT no_plan();
+
+DO 'BEGIN PERFORM setseed(0.25); END';
+SET jit = off;
+SET max_parallel_workers_per_gather = 0;
+SET max_parallel_maintenance_workers = 0;
+SET hnsw.debug_build_copy = on;
+CREATE FUNCTION q() RETURNS vector IMMUTABLE RETURN array_fill(0.5, '{8}')::vector;
+CREATE TABLE folder AS SELECT i AS id, jsonb_build_object('open', i % 5 < 2) AS meta, md5(i::text) AS title
+FROM generate_series(0, 19999) i;
+CREATE TABLE page WITH (autovacuum_enabled = off) AS SELECT i AS id, i AS folder, i % 100 AS day, format('all w%s', i % 199) AS body,
+	ARRAY(SELECT random() FROM generate_series(1, 8) WHERE i >= 0)::vector(8) AS v FROM generate_series(0, 19999) i;
+CREATE UNIQUE INDEX ON folder (id);
+CREATE UNIQUE INDEX ON page (id);
+CREATE INDEX by_folder ON page (folder);
+CREATE INDEX by_day ON page (day);
+VACUUM ANALYZE folder, page;
+UPDATE page SET day = 500 WHERE id < 3000; -- the statistics know no such day
+CREATE INDEX words ON page USING inverted (body text_bm25_ops);
+CREATE INDEX graph ON page USING hnsw (v vector_l2_ops) WITH (m = 8, ef_construction = 16);
+GRANT SELECT ON folder, page TO pg_monitor;
+
+CREATE FUNCTION plan_of(statement text) RETURNS jsonb LANGUAGE plpgsql AS $$
+DECLARE
+	plan jsonb;
+BEGIN
+	EXECUTE 'EXPLAIN (ANALYZE, TIMING OFF, FORMAT JSON) ' || statement INTO plan;
+	RETURN plan;
+END $$;
+CREATE FUNCTION rows_checked(statement text) RETURNS int
+	RETURN jsonb_path_query_first(plan_of(statement), 'strict $.**."Rows Checked"')::int;
+-- By all scans of an index, or all sequential scans of a table.
+CREATE FUNCTION rows_read(statement text, relation text) RETURNS numeric BEGIN ATOMIC
+	SELECT coalesce(sum(((scan->'Actual Rows')::numeric + coalesce(scan->'Rows Removed by Filter', '0')::numeric)
+		* (scan->'Actual Loops')::numeric), 0)
+	FROM jsonb_path_query(plan_of(statement), 'strict $.** ? (@."Index Name" == $name || @."Node Type" == "Seq Scan" && @."Relation Name" == $name)',
+		jsonb_build_object('name', relation)) scan;
+END;
+
+CREATE FUNCTION uses_words(condition text, distance text) RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE
+	rows text := format($f$SELECT * FROM page WHERE %s AND body @@ to_textquery('w7', 'words')$f$, condition);
+	statement text := format('SELECT id FROM (%s) s ORDER BY %s, id LIMIT 20', rows, distance);
+BEGIN
+	RETURN NEXT cmp_ok(rows_checked(statement), '<', 300, statement || ': few texts are tested');
+	RETURN NEXT results_eq(statement, replace(statement, ') s ORDER', ' OFFSET 0) s ORDER'), statement || ': rows');
+END $$;
+SELECT uses_words(condition || ranked, distance)
+FROM unnest(ARRAY['day = 500', 'folder = ANY (ARRAY(SELECT generate_series(1, 3000)))']) condition, (VALUES
+	('', 'v <-> q()'),
+	($$ AND body @@ to_textquery('all', 'words')$$, $$body <#> to_textquery('all', 'words')$$)) AS orders (ranked, distance);
+SELECT is(rows_read($$SELECT id FROM page WHERE day = 7 AND id < 5000 AND body @@ to_textquery('all', 'words') ORDER BY v <-> q() LIMIT 5$$, 'words'),
+	0.0, 'a common word is tested on the few other matches');
+
+ALTER TABLE page ENABLE ROW LEVEL SECURITY;
+CREATE POLICY own ON page USING (folder IN (SELECT id FROM folder WHERE title NOT LIKE '0%'));
+\set latest 'SELECT id FROM page WHERE v <-> q() < %s ORDER BY id DESC LIMIT 10'
+SET ROLE pg_monitor;
+SELECT cmp_ok(rows_read(format(:'latest', 0.25), 'folder'), '<', 5000.0, 'the few rows within a bound look their keys up');
+SELECT results_eq(format(:'latest', 2), 'SELECT id FROM page ORDER BY id DESC LIMIT 10', 'the other order still wins under a loose bound');
+SELECT cmp_ok(rows_read(format(:'latest', 2), 'page_id_idx'), '>=', 10.0, 'by its index');
+RESET ROLE;
+
+DROP INDEX graph;
+CREATE INDEX lists ON page USING inverted (v vector_l2_ops);
+\set joined 'SELECT p.id FROM page p JOIN folder f ON f.id = folder WHERE %s ORDER BY v <-> q() LIMIT 10'
+SELECT cmp_ok(rows_checked(format(:'joined', $$title LIKE '00%'$$)), '<', 300, 'a dear condition that keeps few rows gives its keys');
+SET vecext.filter_strategy = 'lazy'; -- codes of so few dimensions are poor
+SELECT cmp_ok(rows_read(format(:'joined', $$meta @> '{"open": true}'$$), 'folder'), '<', 10000.0,
+	'one that keeps many is not tested on all of its table');
+
+SELECT * FROM finish();
