@@ -9,7 +9,8 @@ SET hnsw.debug_build_copy = on;
 CREATE FUNCTION q() RETURNS vector IMMUTABLE RETURN array_fill(0.5, '{8}')::vector;
 CREATE TABLE folder AS SELECT i AS id, jsonb_build_object('open', i % 5 < 2) AS meta, md5(i::text) AS title
 FROM generate_series(0, 19999) i;
-CREATE TABLE page WITH (autovacuum_enabled = off) AS SELECT i AS id, i AS folder, i % 100 AS day, format('all w%s', i % 199) AS body,
+CREATE TABLE page WITH (autovacuum_enabled = off) AS SELECT i AS id, i AS folder, i % 100 AS day, i % 100 AS shelf,
+	format('all w%s', i % 199) AS body,
 	ARRAY(SELECT random() FROM generate_series(1, 8) WHERE i >= 0)::vector(8) AS v FROM generate_series(0, 19999) i;
 CREATE UNIQUE INDEX ON folder (id);
 CREATE UNIQUE INDEX ON page (id);
@@ -52,6 +53,12 @@ FROM unnest(ARRAY['day = 500', 'folder = ANY (ARRAY(SELECT generate_series(1, 30
 	($$ AND body @@ to_textquery('all', 'words')$$, $$body <#> to_textquery('all', 'words')$$)) AS orders (ranked, distance);
 SELECT is(rows_read($$SELECT id FROM page WHERE day = 7 AND id < 5000 AND body @@ to_textquery('all', 'words') ORDER BY v <-> q() LIMIT 5$$, 'words'),
 	0.0, 'a common word is tested on the few other matches');
+
+CREATE SEQUENCE calls;
+CREATE FUNCTION is_dear(id int) RETURNS boolean STABLE LANGUAGE plpgsql AS 'BEGIN RETURN nextval(''calls'') > 0; END';
+SELECT lives_ok('SELECT p.id FROM page p JOIN (SELECT * FROM folder WHERE id BETWEEN 1 AND 9) f ON f.id = p.shelf
+	WHERE is_dear(p.id) AND p.id < 6000 ORDER BY v <-> q() LIMIT 50');
+SELECT cmp_ok(nextval('calls'), '<', 400::bigint, 'the keys of a join are tested before a dear condition');
 
 ALTER TABLE page ENABLE ROW LEVEL SECURITY;
 CREATE POLICY own ON page USING (folder IN (SELECT id FROM folder WHERE title NOT LIKE '0%'));

@@ -171,7 +171,8 @@ TEST(Chooser, ListsNoBitmapOfAllRowsBesideAShortWalk)
 	ImaginedSearch search;
 	search.rows = search.members = 300000;
 	search.matches = 40;
-	search.density = 20;
+	search.hidden = 3500;
+	search.density = 1000;
 	search.run();
 	EXPECT_EQ(search.strategies, Strategies{Strategy::kLazy});
 	EXPECT_FALSE(search.is_listed);

@@ -320,6 +320,19 @@ List *quals_for_recheck(const PlannerInfo *root, List *clauses)
 	return quals;
 }
 
+/* A lookup in a list of keys is cheap, so it precedes the dear conditions. It never precedes a policy. */
+List *with_implied(const PlannerInfo *root, const List *clauses, const List *implied)
+{
+	constexpr double kCheapOperators = 10;
+	int place = list_length(clauses);
+	for (; place > 0; place--)
+		if (const auto *last = list_nth_node(RestrictInfo, clauses, place - 1);
+			last->eval_cost.per_tuple < kCheapOperators * cpu_operator_cost ||
+			last->security_level < root->qual_security_level)
+			break;
+	return list_concat(list_concat(list_truncate(list_copy(clauses), place), implied), list_copy_tail(clauses, place));
+}
+
 /* As vector_scan.h lists them, but for the terms and the quals for a recheck. */
 List *expressions_of(PlannerInfo *root, const SearchGoal &goal)
 {
@@ -334,7 +347,7 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 	const SearchGoal &goal = goal_of_path(&path->path);
 	const FilterPaths &filter = filter_of_path(&path->path);
 	List *const recheck = quals_for_recheck(root, clauses);
-	clauses = list_concat_copy(clauses, filter.implied);
+	clauses = with_implied(root, clauses, filter.implied);
 	const List *on_rows = conditions_on_rows(clauses);
 	/* Testing a bound on each candidate of an inverted index would measure them all. */
 	const ConditionOrder order =
