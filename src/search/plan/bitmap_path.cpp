@@ -13,6 +13,7 @@ extern "C" {
 #include "utils/selfuncs.h"
 }
 
+#include "candidates/source.h"
 #include "search/plan/list_conditions.h"
 #include "search/plan/query_level.h"
 #include "search/plan/search_goal.h"
@@ -230,8 +231,7 @@ const FilterPaths *with_join_bitmap(PlannerInfo *root, RelOptInfo *rel, const Re
 	if (joined == nullptr ||
 		bitmap_rows(rel, joined) > kMostShare * (own->bitmap != nullptr ? bitmap_rows(rel, own->bitmap) : rel->tuples))
 		return own;
-	auto *paths = static_cast<FilterPaths *>(palloc(sizeof(FilterPaths)));
-	*paths = *own;
+	auto *paths = candidates::create<FilterPaths>(*own);
 	paths->bitmap = joined;
 	return paths;
 }

@@ -107,8 +107,7 @@ bool keep_nearest(Node *conditions, Cutoff *cutoff)
 	ListCell *cell;
 	foreach (cell, castNode(List, without_aggregates(conditions, nullptr))) {
 		const auto *test = static_cast<const OpExpr *>(lfirst(cell));
-		const Oid id = IsA(test, OpExpr) ? test->opfuncid : InvalidOid;
-		const int direction = (id == F_FLOAT8LT || id == F_FLOAT8LE) - (id == F_FLOAT8GT || id == F_FLOAT8GE);
+		const int direction = IsA(test, OpExpr) ? direction_of_comparison(test->opfuncid) : 0;
 		if (direction == 0 || !is_pseudo_constant_clause(static_cast<Node *>(lsecond(test->args))) ||
 			!prefers_nearest(static_cast<Node *>(linitial(test->args)), direction, cutoff))
 			return false;

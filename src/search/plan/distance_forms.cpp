@@ -125,19 +125,13 @@ struct Step {
 	Expr *operand;
 };
 
-bool match_unary_minus(const Expr *expression, Step *step)
-{
-	if (!IsA(expression, OpExpr))
-		return false;
-	const auto *op = reinterpret_cast<const OpExpr *>(expression);
-	if (op->opfuncid != F_FLOAT8UM)
-		return false;
-	*step = {-1, 0, static_cast<Expr *>(linitial(op->args))};
-	return true;
-}
-
 bool match_arithmetic(const Expr *expression, Step *step)
 {
+	if (const auto *minus = reinterpret_cast<const OpExpr *>(expression);
+		IsA(minus, OpExpr) && minus->opfuncid == F_FLOAT8UM) {
+		*step = {-1, 0, static_cast<Expr *>(linitial(minus->args))};
+		return true;
+	}
 	const OpExpr *op;
 	Expr *left, *right;
 	double number;
@@ -184,30 +178,6 @@ bool is_never_negative(Expr *distance)
 	return name.ends_with("_distance") && !name.starts_with("multivec");
 }
 
-/* The operator that says the same with its sides exchanged, by its function; 0:
- * not a comparison of float8. */
-Oid commuted_comparison(Oid function)
-{
-	switch (function) {
-	case F_FLOAT8LT:
-		return F_FLOAT8GT;
-	case F_FLOAT8LE:
-		return F_FLOAT8GE;
-	case F_FLOAT8GT:
-		return F_FLOAT8LT;
-	case F_FLOAT8GE:
-		return F_FLOAT8LE;
-	default:
-		return InvalidOid;
-	}
-}
-
-bool bounds_from_above(Oid comparison, double scale)
-{
-	return scale > 0 ? comparison == F_FLOAT8LT || comparison == F_FLOAT8LE
-					 : comparison == F_FLOAT8GT || comparison == F_FLOAT8GE;
-}
-
 } /* namespace */
 
 bool match_distance_form(PlannerInfo *root, IndexOptInfo *index, Expr *expression, DistanceForm *form)
@@ -215,7 +185,7 @@ bool match_distance_form(PlannerInfo *root, IndexOptInfo *index, Expr *expressio
 	double scale = 1, offset = 0;
 	int steps = 0;
 	Step step;
-	while (match_unary_minus(expression, &step) || match_arithmetic(expression, &step)) {
+	while (match_arithmetic(expression, &step)) {
 		offset += scale * step.offset;
 		scale *= step.scale;
 		expression = step.operand;
@@ -232,7 +202,7 @@ bool match_distance_form(PlannerInfo *root, IndexOptInfo *index, Expr *expressio
 Trend trend_of(Expr *score)
 {
 	check_stack_depth();
-	if (Step step; (match_unary_minus(score, &step) || match_arithmetic(score, &step)) && std::isnormal(step.scale)) {
+	if (Step step; match_arithmetic(score, &step) && std::isnormal(step.scale)) {
 		const Trend inner = trend_of(step.operand);
 		return {inner.source, step.scale > 0 ? inner.direction : -inner.direction, inner.is_linear,
 				step.scale > 0 && step.offset >= 0 ? inner.least * step.scale + step.offset : -HUGE_VAL};
@@ -260,26 +230,29 @@ Expr *negative(Expr *expression)
 	return result;
 }
 
+int direction_of_comparison(Oid function)
+{
+	return (function == F_FLOAT8LT || function == F_FLOAT8LE) - (function == F_FLOAT8GT || function == F_FLOAT8GE);
+}
+
 bool match_distance_range(PlannerInfo *root, IndexOptInfo *index, Expr *condition, DistanceRange *range)
 {
 	const OpExpr *op;
 	Expr *left, *right;
 	if (!take_apart(condition, &op, &left, &right))
 		return false;
-	Oid comparison = op->opfuncid;
-	const Oid commuted = commuted_comparison(comparison);
-	if (!OidIsValid(commuted))
+	int direction = direction_of_comparison(op->opfuncid);
+	if (direction == 0)
 		return false;
 	if (!match_distance_form(root, index, left, &range->form)) {
 		std::swap(left, right);
-		comparison = commuted;
+		direction = -direction;
 		if (!match_distance_form(root, index, left, &range->form))
 			return false;
 	}
 	range->bound = right;
-	range->strict = comparison == F_FLOAT8LT || comparison == F_FLOAT8GT;
-	return !range->form.examples && bounds_from_above(comparison, range->form.scale) &&
-		   is_same_for_rows(root, index->rel, right);
+	range->strict = op->opfuncid == F_FLOAT8LT || op->opfuncid == F_FLOAT8GT;
+	return !range->form.examples && direction * range->form.scale > 0 && is_same_for_rows(root, index->rel, right);
 }
 
 Expr *match_overlap(PlannerInfo *root, IndexOptInfo *index, Expr *condition)

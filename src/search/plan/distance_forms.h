@@ -65,4 +65,7 @@ bool is_overlap_operator(Oid operator_id);
 /* The operand of the condition column && operand, or @@ for texts, if it is the same for every row; else null. */
 Expr *match_overlap(PlannerInfo *root, IndexOptInfo *index, Expr *condition);
 
+/* 1 for the functions of < and <= on float8, -1 for those of > and >=, and else 0. */
+int direction_of_comparison(Oid function);
+
 } /* namespace vecext::search */

@@ -21,6 +21,7 @@ extern "C" {
 }
 
 #include "pg/row_set.h"
+#include "search/plan/missed_rows.h"
 #include "search/plan/query_level.h"
 #include "search/run/key_list.h"
 
@@ -43,18 +44,6 @@ const RelOptInfo *table_of_member(const PlannerInfo *root, const EquivalenceMemb
 	return IsA(column, Var) && !member->em_is_child ? root->simple_rel_array[castNode(Var, column)->varno] : nullptr;
 }
 
-bool is_on_nullable_side(const PlannerInfo *root, const RelOptInfo *rel)
-{
-	ListCell *cell;
-	foreach (cell, root->join_info_list) {
-		const auto *join = lfirst_node(SpecialJoinInfo, cell);
-		if (join->jointype == JOIN_FULL ||
-			(join->jointype != JOIN_SEMI && bms_overlap(join->syn_righthand, rel->relids)))
-			return true;
-	}
-	return false;
-}
-
 /* They include its policies. */
 Node *all_conditions(const RelOptInfo *rel)
 {
@@ -65,7 +54,7 @@ bool has_repeatable_scan(const PlannerInfo *root, const RelOptInfo *rel)
 {
 	const RangeTblEntry *table = planner_rt_fetch(rel->relid, root);
 	return table->rtekind == RTE_RELATION && table->relkind == RELKIND_RELATION && !table->inh &&
-		   table->tablesample == nullptr && !is_on_nullable_side(root, rel) && !contain_subplans(all_conditions(rel)) &&
+		   table->tablesample == nullptr && !is_missed_by_joins(root, rel) && !contain_subplans(all_conditions(rel)) &&
 		   !contain_volatile_functions(all_conditions(rel));
 }
 
@@ -184,7 +173,7 @@ JoinKeys join_keys(PlannerInfo *root, const RelOptInfo *rel, Relids outer)
 	if (bms_membership(root->all_baserels) == BMS_SINGLETON)
 		return {NIL, true};
 	const RelOptInfo *named = root->simple_rel_array[bms_singleton_member(named_relation(rel))];
-	if (is_on_nullable_side(root, named))
+	if (is_missed_by_joins(root, named))
 		return {};
 	JoinWalk walk = {root, bms_union(named->relids, outer)};
 	ArenaVector<KeyJoin> joins = walk.joins_that_filter(named);

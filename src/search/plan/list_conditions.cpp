@@ -149,23 +149,28 @@ TermPlan plan_other_term(PlannerInfo *root, int relid, Node *term)
 	return {TermPlan::Kind::kOnRow, clause_selectivity(root, term, relid, JOIN_INNER, nullptr), 0};
 }
 
-/* Adds the encoded terms to *terms. */
-Expr *with_array_terms(PlannerInfo *root, int relid, Node *condition, List **terms)
+/* Adds the encoded term to *terms. */
+Expr *with_array(PlannerInfo *root, int relid, Node *term, List **terms)
+{
+	if (!is_list_term(term)) {
+		*terms = lappend(*terms, encode_term(plan_other_term(root, relid, term)));
+		return reinterpret_cast<Expr *>(term);
+	}
+	ScalarArrayOpExpr *any = as_array_term(term);
+	*terms = lappend(*terms, encode_term(plan_list_term(root, relid, any), cheap_lookup(root, term)));
+	return &any->xpr;
+}
+
+/* From left to right. */
+template <class Change> Expr *change_terms(void *condition, const Change &change)
 {
 	check_stack_depth();
 	List *branches = NIL;
 	ListCell *cell;
 	foreach (cell, branches_of(condition))
-		branches = lappend(branches, with_array_terms(root, relid, static_cast<Node *>(lfirst(cell)), terms));
-	if (branches != NIL)
-		return makeBoolExpr(castNode(BoolExpr, condition)->boolop, branches, -1);
-	if (!is_list_term(condition)) {
-		*terms = lappend(*terms, encode_term(plan_other_term(root, relid, condition)));
-		return reinterpret_cast<Expr *>(condition);
-	}
-	ScalarArrayOpExpr *any = as_array_term(condition);
-	*terms = lappend(*terms, encode_term(plan_list_term(root, relid, any), cheap_lookup(root, condition)));
-	return &any->xpr;
+		branches = lappend(branches, change_terms(lfirst(cell), change));
+	return branches != NIL ? makeBoolExpr(castNode(BoolExpr, condition)->boolop, branches, -1)
+						   : change(static_cast<Node *>(condition));
 }
 
 /* As `owner = me` implies `owner = me OR key IN (...)`. No row needs the list then. */
@@ -216,8 +221,8 @@ List *list_conditions(PlannerInfo *root, const RelOptInfo *rel)
 		if (!counts || list_member_ptr(volatile_conditions(root, rel->baserestrictinfo), given))
 			continue;
 		List *terms = NIL;
-		Expr *clause =
-			with_array_terms(root, static_cast<int>(rel->relid), reinterpret_cast<Node *>(given->clause), &terms);
+		Expr *clause = change_terms(
+			given->clause, [&](Node *term) { return with_array(root, static_cast<int>(rel->relid), term, &terms); });
 		conditions = lappend(conditions, candidates::create<ListCondition>(ListCondition{given, clause, terms}));
 	}
 	return conditions;
@@ -255,15 +260,10 @@ List *without_lists(const List *conditions, const List *given)
 
 Expr *with_lookups(const PlannerInfo *root, Expr *condition)
 {
-	check_stack_depth();
-	List *branches = NIL;
-	ListCell *cell;
-	foreach (cell, branches_of(condition))
-		branches = lappend(branches, with_lookups(root, static_cast<Expr *>(lfirst(cell))));
-	if (branches != NIL)
-		return makeBoolExpr(castNode(BoolExpr, condition)->boolop, branches, -1);
-	Expr *lookup = cheap_lookup(root, reinterpret_cast<Node *>(condition));
-	return lookup != nullptr ? lookup : condition;
+	return change_terms(condition, [&](Node *term) {
+		Expr *lookup = cheap_lookup(root, term);
+		return lookup != nullptr ? lookup : reinterpret_cast<Expr *>(term);
+	});
 }
 
 bool has_bypass(const ListCondition &condition)

@@ -70,19 +70,6 @@ Cost exact_cost(Cost reading, double rows)
 	return reading + (kStartOperators + rows * kRowOperators) * cpu_operator_cost;
 }
 
-/* Adds `cost` for each row that these paths test the condition on. */
-void charge_paths(const List *paths, const RestrictInfo *condition, Cost cost)
-{
-	ListCell *cell;
-	foreach (cell, paths) {
-		auto *path = static_cast<Path *>(lfirst(cell));
-		const bool tests = list_member_ptr(path->parent->baserestrictinfo, condition) ||
-						   (path->param_info != nullptr && list_member_ptr(path->param_info->ppi_clauses, condition));
-		if (tests)
-			path->total_cost += path->rows / DEFAULT_INEQ_SEL * cost;
-	}
-}
-
 /* Share of the rows that pass for which costs are compared: those wanted; all where a
  * LIMIT is not known yet; 0 where there is none. */
 double share_wanted(PlannerInfo *root, const SearchGoal &goal, double rows)
@@ -154,8 +141,13 @@ void count_cost_of_range(PlannerInfo *root, const SearchGoal &goal)
 	const Cost uncounted = uncounted_distance_cost(root, goal.form.index);
 	cost_qual_eval_node(&condition->eval_cost, reinterpret_cast<Node *>(condition->clause), root);
 	condition->eval_cost.per_tuple += uncounted;
-	charge_paths(rel->pathlist, condition, uncounted);
-	charge_paths(rel->partial_pathlist, condition, uncounted);
+	ListCell *cell;
+	foreach (cell, list_concat_copy(rel->pathlist, rel->partial_pathlist)) {
+		auto *path = static_cast<Path *>(lfirst(cell));
+		if (list_member_ptr(rel->baserestrictinfo, condition) ||
+			(path->param_info != nullptr && list_member_ptr(path->param_info->ppi_clauses, condition)))
+			path->total_cost += path->rows / DEFAULT_INEQ_SEL * uncounted;
+	}
 }
 
 void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, const FilterPaths &filter)

@@ -205,14 +205,10 @@ void estimate_rows_again(PlannerInfo *root, RelOptInfo *rel)
 	const double guessed = rel->rows;
 	ListCell *cell;
 	set_baserel_size_estimates(root, rel);
-	foreach (cell, rel->pathlist) {
+	foreach (cell, list_concat_copy(rel->pathlist, rel->partial_pathlist)) {
 		auto *path = static_cast<Path *>(lfirst(cell));
 		if (path->param_info == nullptr)
 			path->rows = clamp_row_est(path->rows * rel->rows / guessed);
-	}
-	foreach (cell, rel->partial_pathlist) {
-		auto *path = static_cast<Path *>(lfirst(cell));
-		path->rows = clamp_row_est(path->rows * rel->rows / guessed);
 	}
 }
 

@@ -109,14 +109,6 @@ void add_exact_tuple(ExactSearch &exact, HeapTuple tuple)
 	});
 }
 
-void add_exact_range(ExactSearch &exact, TableScanDesc scan)
-{
-	while (table_scan_getnextslot_tidrange(scan, ForwardScanDirection, exact.table.probe)) {
-		CHECK_FOR_INTERRUPTS();
-		add_exact(exact, exact.plan.quals, exact.table.probe);
-	}
-}
-
 void add_exact_lossy_page(ExactSearch &exact, TableScanDesc *scan, BlockNumber block)
 {
 	ItemPointerData first, last;
@@ -129,7 +121,10 @@ void add_exact_lossy_page(ExactSearch &exact, TableScanDesc *scan, BlockNumber b
 	} else {
 		table_rescan_tidrange(*scan, &first, &last);
 	}
-	add_exact_range(exact, *scan);
+	while (table_scan_getnextslot_tidrange(*scan, ForwardScanDirection, exact.table.probe)) {
+		CHECK_FOR_INTERRUPTS();
+		add_exact(exact, exact.plan.quals, exact.table.probe);
+	}
 }
 
 /* Returns whether it did. Where further conditions may reject most members, their vectors would be read in vain. */
