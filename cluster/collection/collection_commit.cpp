@@ -130,8 +130,13 @@ void write_on_node(Collection &target, const State &state, const RowOperations &
 model::Receipt step_on_node(Collection &target, const model::CommitStep &step, const model::UpdateParams &params,
 							OpenCommits &commits)
 {
+	if (step.step == rows::Step::kAwaitTurn) /* a node's commits appear at once */
+		return {};
 	if (step.step == rows::Step::kReserve) {
-		const WantedPoints wanted = points_of_step(step);
+		WantedPoints wanted = points_of_step(step);
+		/* It only inserts. PostgreSQL would count the locking of its points as a read. */
+		if ((step.serial & rows::kIsSerializable) && !(step.serial & rows::kHasRead))
+			wanted.points.clear();
 		const auto lock = [&](RowTransaction &transaction) {
 			const StatePtr now = target.live_state();
 			transaction.lock(*now, wanted);
@@ -180,11 +185,21 @@ std::shared_ptr<void> reserve_for_request(Collection &target, RowOperations *ope
 			}};
 }
 
+/* The caller's number could release what another commit holds. */
+void await_turn(Collection &target, const model::UpdateParams &params)
+{
+	const WantedPoints turn{.commit = model::random_commit_number(), .points = {}, .is_serial = true};
+	const std::set<model::ShardId> shards = reserve_at_leaders(target, turn, params);
+	release_points(*target.state(), turn.commit, shards);
+}
+
 model::Receipt step_in_cluster(Collection &target, const model::CommitStep &step, const model::UpdateParams &params)
 {
 	model::Receipt receipt = step.receipt;
 	if (step.step == rows::Step::kReserve)
 		receipt.shards.merge(reserve_at_leaders(target, points_of_step(step), params));
+	else if (step.step == rows::Step::kAwaitTurn)
+		await_turn(target, params);
 	else if (step.step == rows::Step::kRelease)
 		release_points(*target.state(), step.commit, std::exchange(receipt.shards, {}));
 	else if (step.step == rows::Step::kCommit || !renew_points(*target.state(), step.commit, receipt.shards))

@@ -375,6 +375,8 @@ model::RowsDescription Dispatcher::describe_rows(const std::string &name, bool w
 	enter_lane("reports", name, std::nullopt);
 	model::RowsDescription description = toc_->get(name)->describe_rows(with_points);
 	description.version = rows_version();
+	static const uint64_t of_node = model::random_commit_number();
+	description.deployment = cluster_ ? rows::identity_of(cluster_->store().state()->id) : of_node;
 	return description;
 }
 

@@ -78,8 +78,8 @@ std::string Dispatcher::take_commit_step(const std::string &name, const model::C
 {
 	const bool is_first = step.step == rows::Step::kReserve && step.share != rows::Share::kFurther;
 	const bool has_locks = commits_->is_open(step.commit);
-	const model::UpdateParams timed =
-		enter_commit_lane(is_first && !has_locks ? "reservations" : "commits", name, params);
+	const bool may_wait = (is_first && !has_locks) || step.step == rows::Step::kAwaitTurn;
+	const model::UpdateParams timed = enter_commit_lane(may_wait ? "reservations" : "commits", name, params);
 	const auto found =
 		cluster_ && is_first ? cluster_->find_current(name, std::nullopt, params.timeout_seconds) : toc_->get(name);
 	std::optional<UpdateOrder::Place> place;

@@ -21,7 +21,7 @@ CommitStep::CommitStep(std::string_view message)
 {
 	rows::Reader in(message);
 	const uint64_t version = in.number();
-	step = static_cast<rows::Step>(in.number(static_cast<uint64_t>(rows::Step::kRelease)));
+	step = static_cast<rows::Step>(in.number(static_cast<uint64_t>(rows::Step::kAwaitTurn)));
 	commit = in.number(INT64_MAX);
 	receipt.transaction = in.number();
 	for (uint64_t left = in.number(message.size()); left > 0; left--)

@@ -114,6 +114,7 @@ struct RowsDescription {
 	std::vector<RowColumn> columns;
 	std::optional<uint64_t> points;         /* unset while a shard is down */
 	uint64_t version = rows::kFirstVersion; /* the newest that all peers know */
+	uint64_t deployment = 0; /* differs between nodes and clusters, but not between peers; it may change at a start */
 };
 
 /* False for the value that SQL compares with in place of a negative number. */

@@ -13,8 +13,9 @@
  * So a peer keeps nothing between requests. A peer names the shards whose leaders hold points. A single node names
  * the transaction that holds them, which is the same for all its collections.
  *
- * A key that may only read a collection can declare its read in such a transaction. That kReserve has only kHasRead,
- * and takes the route of reads with the URL parameter `step=true`.
+ * A key that may only read a collection has two steps, which take the route of reads with the URL parameter
+ * `step=true`. One is kAwaitTurn. The other is a kReserve with only kHasRead, which declares its read in such a
+ * transaction.
  */
 #pragma once
 
@@ -28,8 +29,9 @@ inline constexpr uint64_t kStepVersion = 3;
 /* What a server before 0.5.0 answers to a step. */
 inline constexpr std::string_view kUnknownStep = "version 3 is not known";
 
-/* kRenew and kCommit get 40001 if the reservation is lost. Only a transaction has a kCommit; kRelease rolls it back. */
-enum class Step : uint8_t { kReserve, kRenew, kCommit, kRelease };
+/* kRenew and kCommit get 40001 if the reservation is lost. Only a transaction has a kCommit; kRelease rolls it back.
+ * kAwaitTurn holds nothing. It returns when the SERIALIZABLE commits that may show a part of their writes have ended. */
+enum class Step : uint8_t { kReserve, kRenew, kCommit, kRelease, kAwaitTurn };
 
 /* Which of the commit's points in the collection a kReserve names. */
 enum class Share : uint8_t { kAll, kFirst, kFurther };

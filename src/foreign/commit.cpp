@@ -282,13 +282,13 @@ bool has_target_with(bool (*test)(const RemoteTable &))
 	return std::ranges::any_of(all_write_targets(), test, &WriteTarget::remote);
 }
 
-/* Plain inserts meet no conflict. A long series of them would only hold up other writers of its points, and a single
- * batch is whole by itself. */
-void want_written_points(SentRows sent, int batches, bool relies_on_reads)
+/* Plain inserts meet no conflict. A long series of them would only hold up other writers of its points. But under
+ * SERIALIZABLE, readers must be able to wait for them. */
+void want_written_points(SentRows sent, bool relies_on_reads)
 {
 	const auto inserts = [](const WriteTarget *target) { return target->form.kind == rows::Write::kInsert; };
-	const bool is_load = !relies_on_reads &&
-						 (batches == 1 || end_of_pending_rows() > static_cast<int64>(kBatchBytes)) &&
+	const bool is_load = !relies_on_reads && !IsolationIsSerializable() &&
+						 end_of_pending_rows() > static_cast<int64>(kBatchBytes) &&
 						 std::ranges::all_of(all_write_targets(), inserts);
 	for_each_sent_row(sent, [&](const PendingRow &row) {
 		if (is_load)
@@ -339,7 +339,7 @@ void reserve_check_and_send()
 	for_each_batch(sent, [&](const WriteTarget &, std::string_view) { batches++; });
 	if (batches > 1 || relies_on_reads || IsolationIsSerializable()) {
 		want_turns_of_reads();
-		want_written_points(sent, batches, relies_on_reads);
+		want_written_points(sent, relies_on_reads);
 		take_reservations();
 	}
 	check_row_locks();

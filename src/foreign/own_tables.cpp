@@ -79,6 +79,12 @@ List *own_tables_of(const RemoteTable &table)
 	return own_view_of(table).tables;
 }
 
+bool has_written_own_tables(const RemoteTable &table)
+{
+	const OwnView view = own_view_of(table);
+	return !view.is_of_peer && view.has_lock(RowExclusiveLock);
+}
+
 void refuse_tables_behind_pending_rows(const QueryDesc *query)
 {
 	if (end_of_pending_rows() == 0 || !query->snapshot)
@@ -99,8 +105,8 @@ void refuse_scan_behind_own_tables(const RemoteTable &table, CommandId command)
 {
 	if (command == FirstCommandId || !TransactionIdIsValid(GetTopTransactionIdIfAny()))
 		return;
-	if (const OwnView view = own_view_of(table); !view.is_of_peer && view.has_lock(RowExclusiveLock))
-		refuse_read(table, view, kByWrapper, kByTables);
+	if (has_written_own_tables(table))
+		refuse_read(table, own_view_of(table), kByWrapper, kByTables);
 }
 
 void refuse_own_locks(const RemoteTable &table)

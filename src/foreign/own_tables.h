@@ -18,6 +18,9 @@ namespace vecext::foreign {
 /* The Oids of the tables below the collection's view in this database. */
 List *own_tables_of(const RemoteTable &table);
 
+/* Whether this transaction has locked them for writing, on a single node. */
+bool has_written_own_tables(const RemoteTable &table);
+
 /* Before the executor starts: a single node's tables would not show the pending rows. */
 void refuse_tables_behind_pending_rows(const QueryDesc *query);
 

@@ -36,7 +36,7 @@ struct WantedCollection {
 };
 
 struct CommitReservations {
-	WantedCollection *collections; /* by ascending identity, the order in which all commits take them */
+	WantedCollection *collections; /* in the order in which all commits take them */
 	uint64 commit;
 	TimestampTz renewed;
 } reserved;
@@ -49,6 +49,22 @@ WantedCollection *find_wanted(const RemoteTable &table)
 	return wanted;
 }
 
+/* 0 for a server before 0.5.0, which holds nothing. */
+uint64 deployment_of(const RemoteTable &table)
+{
+	const Reply reply = try_request(table.endpoint, {"GET", psprintf("%s&points=false", rows_path(table))});
+	const JsonbValue *text = reply.sqlstate == 0 ? member_of(result_of(reply.body), "deployment") : nullptr;
+	const bool is_text = text && text->type == jbvString;
+	return is_text ? strtou64(pnstrdup(text->val.string.val, text->val.string.len), nullptr, 10) : 0;
+}
+
+/* Two servers may have collections of one name. Each database has its own names for them, so they are asked. */
+bool comes_before(const WantedCollection &wanted, const RemoteTable &table, uint64 identity)
+{
+	return wanted.identity != identity ? wanted.identity < identity
+									   : deployment_of(wanted.remote) < deployment_of(table);
+}
+
 WantedCollection &wanted_collection(const RemoteTable &table)
 {
 	if (WantedCollection *known = find_wanted(table)) {
@@ -57,26 +73,28 @@ WantedCollection &wanted_collection(const RemoteTable &table)
 	}
 	const uint64 identity = hold_to_collection(table);
 	WantedCollection **place = &reserved.collections;
-	while (*place && (*place)->identity < identity)
+	while (*place && comes_before(**place, table, identity))
 		place = &(*place)->next;
 	*place =
 		new (palloc(sizeof(WantedCollection))) WantedCollection{table, identity, *place, list_make1(makeStringInfo())};
 	return **place;
 }
 
-Reply send_step(const WantedCollection &wanted, rows::Step step, rows::Share share = rows::Share::kAll,
-				std::string_view points = {})
+enum class StepRoute : uint8_t { kOfWrites, kOfReads };
+
+Reply send_step(const WantedCollection &wanted, rows::Step step, StepRoute route = StepRoute::kOfWrites,
+				rows::Share share = rows::Share::kAll, std::string_view points = {})
 {
 	const Message out;
 	out.number(rows::kStepVersion);
 	out.number(step);
-	out.number(reserved.commit);
+	out.number(Max(reserved.commit, uint64{1})); /* kAwaitTurn needs no commit */
 	out.append(wanted.receipt);
 	out.number(share);
 	out.number(share != rows::Share::kFurther ? wanted.serial : 0);
 	if (!points.empty())
 		out.append(points);
-	const bool only_reads = wanted.serial == rows::kHasRead;
+	const bool only_reads = route == StepRoute::kOfReads;
 	const char *path = psprintf("%s%s", rows_path(wanted.remote), only_reads ? "&step=true" : "");
 	if (wanted.is_held()) /* the server then gives it memory ahead of the updates that wait for it */
 		path = psprintf("%s&commit=" UINT64_FORMAT, path, reserved.commit);
@@ -95,9 +113,11 @@ void reserve_collection(WantedCollection *wanted)
 	for (int i = 0; i < steps; i++, share = rows::Share::kFurther) {
 		require_reservations();
 		const Message points{static_cast<StringInfo>(list_nth(wanted->parts, i))};
-		const Reply reply = send_step(*wanted, rows::Step::kReserve, share, points.bytes());
+		const Reply reply = send_step(*wanted, rows::Step::kReserve, StepRoute::kOfWrites, share, points.bytes());
 		if (reply.sqlstate == 0)
 			wanted->receipt = reply.body;
+		else if (reply.sqlstate == ERRCODE_INSUFFICIENT_PRIVILEGE && (wanted->serial & rows::kHasRead))
+			return await_turn(wanted->remote);
 		else if (reply.sqlstate == ERRCODE_INSUFFICIENT_PRIVILEGE || reply.body.ends_with(rows::kUnknownStep))
 			return;
 		else
@@ -105,19 +125,25 @@ void reserve_collection(WantedCollection *wanted)
 	}
 }
 
+WantedCollection *first_with_transaction()
+{
+	WantedCollection *wanted = reserved.collections;
+	while (wanted && wanted->transaction() == 0)
+		wanted = wanted->next;
+	return wanted;
+}
+
 /* Those that the key may only read, in the transaction that the others have begun. */
 void declare_refused_reads()
 {
-	const WantedCollection *open = reserved.collections;
-	while (open && open->transaction() == 0)
-		open = open->next;
+	const WantedCollection *open = first_with_transaction();
 	for (const WantedCollection *wanted = reserved.collections; open && wanted; wanted = wanted->next) {
 		if (wanted->is_held() || !(wanted->serial & rows::kHasRead))
 			continue;
 		WantedCollection reader = *wanted;
 		reader.serial = rows::kHasRead;
 		reader.receipt = open->receipt;
-		if (const Reply reply = send_step(reader, rows::Step::kReserve); reply.sqlstate != 0)
+		if (const Reply reply = send_step(reader, rows::Step::kReserve, StepRoute::kOfReads); reply.sqlstate != 0)
 			raise_failure(reply);
 	}
 }
@@ -174,6 +200,13 @@ void take_reservations()
 		declare_refused_reads();
 }
 
+void await_turn(const RemoteTable &table)
+{
+	const Reply reply = send_step({table, 0, nullptr, NIL}, rows::Step::kAwaitTurn, StepRoute::kOfReads);
+	if (reply.sqlstate != 0 && !reply.body.ends_with(rows::kUnknownStep))
+		raise_failure(reply);
+}
+
 Hold hold_on(const RemoteTable &table)
 {
 	const WantedCollection *wanted = find_wanted(table);
@@ -209,9 +242,7 @@ void require_reservations()
 
 std::optional<Reply> commit_next_transaction()
 {
-	WantedCollection *first = reserved.collections;
-	while (first && first->transaction() == 0)
-		first = first->next;
+	WantedCollection *first = first_with_transaction();
 	if (!first)
 		return std::nullopt;
 	const uint64 transaction = first->transaction();

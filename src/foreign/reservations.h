@@ -27,6 +27,9 @@ void want_load(const RemoteTable &table);
 /* Waits for all that is wanted. */
 void take_reservations();
 
+/* Waits for the SERIALIZABLE commits that are writing the collection. It holds nothing, so any key may do it. */
+void await_turn(const RemoteTable &table);
+
 enum class Hold : uint8_t {
 	kNothing,
 	kPoints,

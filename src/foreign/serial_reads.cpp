@@ -96,10 +96,20 @@ int serial_scans()
 	return serial.scans;
 }
 
+/* If a node's transaction counted as the reader of tables that this one has written, the two would conflict. */
 void want_turns_of_reads()
 {
 	for (const SerialTable *table = serial.tables; table; table = table->next)
-		want_as_read(table->remote);
+		if (!has_written_own_tables(table->remote))
+			want_as_read(table->remote);
+}
+
+void await_turns_of_reads()
+{
+	if (serial.log.size() == 0)
+		return;
+	for (const SerialTable *table = serial.tables; table; table = table->next)
+		await_turn(table->remote);
 }
 
 void declare_unreserved_reads()

@@ -26,6 +26,10 @@ int serial_scans(); /* of this transaction */
 /* Names the collections to reservations.h. */
 void want_turns_of_reads();
 
+/* In place of that, for a transaction that sends no rows. The repetition could otherwise see the same part of another
+ * commit again. */
+void await_turns_of_reads();
+
 /* Makes this transaction a reader of this database's tables of the collections that no reservation holds. It comes
  * before the repetition (serial_commits.h). */
 void declare_unreserved_reads();

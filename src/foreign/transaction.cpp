@@ -31,8 +31,10 @@ void check_reads_without_rows()
 		check_row_locks();
 	}
 	declare_unreserved_reads();
-	if (has_written || serial_scans() > 1)
+	if (has_written || serial_scans() > 1) {
+		await_turns_of_reads();
 		repeat_serial_reads();
+	}
 }
 
 void at_transaction_event(XactEvent event, void *)

@@ -37,6 +37,7 @@ Answer describe_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 	});
 	const std::string collection = dispatcher.resolve(collection_of(call));
 	out.text("identity", std::to_string(rows::identity_of(collection)));
+	out.text("deployment", std::to_string(description.deployment));
 	if (call.access.sees(collection))
 		out.text("collection", collection);
 	out.raw("version", std::to_string(description.version));
@@ -56,9 +57,10 @@ Answer take_commit_step(dispatch::Dispatcher &dispatcher, const Call &call, cons
 Answer take_step_of_reader(dispatch::Dispatcher &dispatcher, const Call &call)
 {
 	const model::CommitStep step(call.request.body);
-	if (step.step != rows::Step::kReserve || step.receipt.transaction == 0 || step.serial != rows::kHasRead ||
-		step.share != rows::Share::kAll || !step.points.empty())
-		throw model::bad_request("A reader's step can only declare a read in an open transaction");
+	const bool declares_read = step.step == rows::Step::kReserve && step.receipt.transaction != 0 &&
+							   step.serial == rows::kHasRead && step.share == rows::Share::kAll;
+	if ((!declares_read && step.step != rows::Step::kAwaitTurn) || !step.points.empty())
+		throw model::bad_request("A reader's step can only await the turn, or declare a read in an open transaction");
 	return take_commit_step(dispatcher, call, step);
 }
 

@@ -165,9 +165,10 @@ std::string upsert_text(const UpdateTarget &target, const model::UpsertPoints &u
 		return "UPDATE " + target.table + " AS t SET " + replaced + " FROM " + rows + " WHERE " + has_same_id() +
 			   " AND " + unless_applied(target, condition, parameters) + " AND " + next.differ_sql() +
 			   " RETURNING 0 AS added";
-	return insert + " WHERE (SELECT " + next.differ_sql() + " FROM " + target.table + " AS t WHERE " + has_same_id() +
-		   ") IS NOT FALSE ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " + condition +
-		   " RETURNING (t.xmax = 0)::int AS added";
+	const std::string changed = " WHERE (SELECT " + next.differ_sql() + " FROM " + target.table + " AS t WHERE " +
+								has_same_id() + ") IS NOT FALSE";
+	return insert + (target.is_blind ? "" : changed) + " ON CONFLICT (id) DO UPDATE SET " + excluded + " WHERE " +
+		   condition + " RETURNING (t.xmax = 0)::int AS added";
 }
 
 std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &upsert, Parameters *parameters)
@@ -175,7 +176,7 @@ std::string upsert_sql(const UpdateTarget &target, const model::UpsertPoints &up
 	const UpsertedRows rows = upserted_rows(target.schema, unique_by_id(upsert.points), parameters);
 	const std::string version = version_sql(target, parameters);
 	const auto write = [&] { return upsert_text(target, upsert, rows, version, parameters); };
-	if (upsert.mode != model::UpdateMode::kUpsert || upsert.update_filter || target.is_repeated)
+	if (upsert.mode != model::UpdateMode::kUpsert || upsert.update_filter || target.is_repeated || target.is_blind)
 		return write();
 	std::string key = target.table + rows.from + version;
 	for (size_t i = 0; i < rows.vectors.size(); i++)

@@ -29,6 +29,9 @@ struct UpdateTarget {
 	bool is_repeated = false;
 
 	uint64_t points = UINT64_MAX; /* about how many the table has, if that is known */
+
+	/* An upsert writes unchanged points too. Under SERIALIZABLE, looking at them would make it a reader. */
+	bool is_blind = false;
 };
 
 enum class ChangedRows : uint8_t { kAny, kAtMostOne };

@@ -11,6 +11,7 @@ import json
 import os
 import random
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
@@ -331,17 +332,121 @@ def test_a_serializable_insert_is_no_reader(node):
     same(viewer.count("blind"), 2)
 
 
-def test_a_key_that_may_only_read_a_collection_hides_no_skew(servers, pair):
+def import_from(sql, name, server, key, tables="east, west"):
+    """Gives a foreign server and the schema of its tables that name."""
+    sql(f"""CREATE SERVER {name} FOREIGN DATA WRAPPER vecext_fdw OPTIONS (url '{server.url}');
+        CREATE USER MAPPING FOR PUBLIC SERVER {name} OPTIONS (api_key '{key}');
+        CREATE SCHEMA {name}; IMPORT FOREIGN SCHEMA qdrant LIMIT TO ({tables}) FROM SERVER {name} INTO {name}""")
+
+
+@pytest.fixture(scope="module")
+def limited(servers):
+    """On the last server, the key of this schema may only read east."""
     access = [{"collection": "east", "access": "r"}, {"collection": "west", "access": "rw"}]
     parts = [
         base64.urlsafe_b64encode(json.dumps(part).encode()).rstrip(b"=")
         for part in ({"alg": "HS256", "typ": "JWT"}, {"access": access})
     ]
     signature = base64.urlsafe_b64encode(hmac.digest(b"secret", b".".join(parts), "sha256")).rstrip(b"=")
+    import_from(Session(servers[-1]), "limited", servers[-1], b".".join([*parts, signature]).decode())
+
+
+@contextlib.contextmanager
+def stalled_shard(servers, number, seconds):
+    """Nobody can write that shard of east."""
+    name = f"SELECT 'qdrant_storage.c' || number || '_s{number}' FROM qdrant_storage.collections WHERE name = 'east'"
+    sessions = [sql for sql in map(Session, servers) if sql.one(f"SELECT to_regclass(({name}))")]
+    for sql in sessions:
+        sql(f"BEGIN; LOCK {sql.one(name)} IN SHARE MODE")
+    release = threading.Timer(seconds, lambda: [sql("COMMIT") for sql in sessions])
+    release.start()
+    yield
+    release.join()
+
+
+@pytest.mark.usefixtures("limited")
+def test_no_serializable_transaction_commits_after_it_read_a_part_of_another(servers, pair, seeds):
+    (writer, reader), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    writes = (
+        "INSERT INTO banks.east (id, payload) SELECT generate_series(0, 5), jsonb_build_object('n', {})",
+        "UPDATE banks.east SET payload = jsonb_build_object('n', {})",
+    )
+    ends = ("SELECT count(*) FROM {}.east", "INSERT INTO {}.west (id) VALUES (9)")
+    cases = list(itertools.product(writes, ("banks", "limited"), ends))
+    for edition, (write, schema, end) in enumerate(cases, 1):
+        shard = random.Random(f"{seeds[0]} {edition}").randrange(3)
+        with stalled_shard(servers, shard, 0.4), ThreadPoolExecutor() as pool:
+            written = pool.submit(writer, f"{begin}; {write.format(edition)}; COMMIT")
+            time.sleep(0.15)
+            reader(begin)
+            seen = set(reader(f"SELECT payload['n']::int FROM {schema}.east"))
+            with contextlib.suppress(psycopg.errors.SerializationFailure):
+                reader(f"{end.format(schema)}; COMMIT")
+                same(len(seen), 1, f"editions that {schema} has read beside {write}, before {end}")
+            reader("ROLLBACK")
+            written.result()
+
+
+def test_concurrent_serializable_inserts_all_commit(servers, seeds):
+    ids = itertools.count(100)
+
+    def insert(own):
+        sql, draw = Session(servers[own % len(servers)]), random.Random(f"{seeds[0]} {own}")
+        for _ in range(30):
+            tables = [f"banks.{draw.choice(list(BANKS))}" for _ in range(draw.randint(1, 2))]
+            inserts = "; ".join(f"INSERT INTO {table} (id) VALUES ({next(ids)})" for table in tables)
+            sql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; {inserts}; COMMIT")
+
+    open_accounts(servers[0])
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(insert, range(4)))
+    same(sum(map(Session(servers[0]).count, BANKS)), len(ACCOUNTS) + next(ids) - 100)
+
+
+def test_a_serializable_transaction_that_is_alone_commits(pair, seeds):
+    """It mixes views and foreign tables."""
+    sql, added = pair[0], 0
+    for seed, turn in itertools.product(seeds, range(20)):
+        draw = random.Random(f"{seed} {turn}")
+        reads = [f"TABLE {draw.choice(SCHEMAS)}.{bank}" for bank in BANKS]
+        banks = draw.sample(list(BANKS), draw.randint(1, 2))
+        writes = [ADD.format(f"{draw.choice(SCHEMAS)}.{bank}", 1) for bank in banks]
+        sql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; {'; '.join(reads + writes)}; COMMIT")
+        added += len(writes)
+    same(sum(sql.one(f"SELECT sum(payload['n']::int) FROM qdrant.{bank}") for bank in BANKS), added)
+
+
+def test_commits_over_two_servers_are_whole_and_never_wait_for_each_other(node, peers, seeds):
+    """Both have a collection of one name, and each database has its own names for the servers."""
+    sides = (node, peers[0])
+    for server in sides:
+        Session(server).create("twin")
+        Session(server)("""INSERT INTO qdrant.twin (id, payload) VALUES (1, '{"n": 0}')""")
+    for server, other in (sides, sides[::-1]):
+        import_from(Session(server), "near", server, "secret", "twin")
+        import_from(Session(server), "far", other, "secret", "twin")
+
+    def add(own):
+        sql, draw, committed = Session(sides[own % 2]), random.Random(f"{seeds[0]} {own}"), 0
+        for _ in range(15):
+            adds = "; ".join(ADD.format(f"{schema}.twin", 1) for schema in draw.sample(("near", "far"), 2))
+            try:
+                sql(f"BEGIN ISOLATION LEVEL {draw.choice(LEVELS)}; {adds}; COMMIT")
+                committed += 1
+            except psycopg.errors.SerializationFailure as error:
+                assert "reservation" not in str(error), error
+                sql("ROLLBACK")
+        return committed
+
+    with ThreadPoolExecutor() as pool:
+        committed = sum(pool.map(add, range(4)))
+    assert committed > 0
+    same([server.get("/collections/twin/points/1")["payload"] for server in sides], [{"n": committed}] * 2)
+
+
+@pytest.mark.usefixtures("limited")
+def test_a_key_that_may_only_read_a_collection_hides_no_skew(pair):
     (viewer, remote), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
-    remote(f"""CREATE SERVER limited FOREIGN DATA WRAPPER vecext_fdw OPTIONS (url '{servers[-1].url}');
-        CREATE USER MAPPING FOR PUBLIC SERVER limited OPTIONS (api_key '{b".".join([*parts, signature]).decode()}');
-        CREATE SCHEMA limited; IMPORT FOREIGN SCHEMA qdrant LIMIT TO (east, west) FROM SERVER limited INTO limited""")
     viewer(f"{begin}; TABLE qdrant.west; {ADD.format('qdrant.east', 1)}")
     remote(f"{begin}; TABLE limited.east; {ADD.format('limited.west', 1)}; COMMIT")
     viewer.refuses("40001", "COMMIT")
@@ -408,7 +513,7 @@ def send_step(server, step, receipt=b"\0\0", points=b""):
 
 def test_wrong_steps_are_refused(servers):
     for step, receipt, points, words in (
-        (4, b"\0\0", b"", "out of range"),
+        (5, b"\0\0", b"", "out of range"),
         (0, b"\0\5", b"", "cut short"),
         (0, b"\0\0", b"\2x\0", "no valid id"),
         (0, b"\0\0", b"\22" + bytes(17) + b"\3\0011", "Shard key 1 not found"),
