@@ -53,7 +53,19 @@ exact "after promotion"
 is "$(stats unlisted_pages)" 0 "VACUUM rebuilds its free space map"
 server_stop standby
 
+# The crash comes before a checkpoint has written the free space map.
 use primary
+new_table 1000
+rewrite() { must -c "CALL add_rows(1)" "SELECT inverted_merge('items_v', all_segments => true)"; }
+must "ALTER TABLE items SET (autovacuum_enabled = off)"
+rewrite
+rewrite
+must -c "CALL add_rows(1)" "SELECT inverted_merge('items_v')"
+restart
+before=$(sql "SELECT pg_relation_size('items_v')")
+rewrite
+at_most "$(sql "SELECT pg_relation_size('items_v')::float8 / $before")" 1.2 "a compaction finds the pages that were free before a crash"
+
 new_table 500 20 UNLOGGED
 must "CALL add_rows(100)"
 restart wal_level=minimal max_wal_senders=0 wal_skip_threshold=0
