@@ -102,13 +102,19 @@ bool prepare_for_tight_group(PageWalk &walk, std::span<const FoundRow> rows)
 	const KeptNodes kept = {distance, last, error};
 	if (!is_tight_group(kept, search->query.core.estimator))
 		return false;
+	/* A narrow beam also ends in a group that the default one would span. It has scored nearly all of such a group. */
+	const float end_of_group = kept.last + kNodeCodeDeviations * error;
+	const auto is_in_group = [&](const FoundRow &row) { return row.bound <= end_of_group; };
+	if (std::ranges::count_if(rows, is_in_group) + (std::ranges::upper_bound(dead, end_of_group) - dead.begin()) <
+		kUsualPlaces)
+		return false;
 	/* The table is too slow to steer a search. A wider beam is cheap only beside many reads from it. */
 	const auto is_read = [&](const FoundRow &row) { return row.bound < near->distance; };
 	if (!search->reader.handle->format.exact_in_heap())
 		measure_tight_group(kept, &search->query.core.estimator);
 	else if (std::ranges::count_if(rows, is_read) / 2 < search->layer.beam.size())
 		return false;
-	walk.outside = nearest_node_beyond(rows, kept.last + kNodeCodeDeviations * error);
+	walk.outside = nearest_node_beyond(rows, end_of_group);
 	walk.tie_width = error;
 	return true;
 }
