@@ -95,6 +95,37 @@ SELECT step.id, v + s AS v, v + s + s AS q FROM crowd, step WHERE crowd.id = 2;
 SELECT keeps_recall('equal rows in front of near copies',
 	'TABLE crowd UNION ALL SELECT -id, v FROM halfway, generate_series(1, 10)', 'SELECT q FROM halfway', 'l2', 20, 0.95);
 
+-- The buffers that all searches for the vectors of a query read.
+CREATE FUNCTION buffers(queries text, ef int, use_copy bool) RETURNS bigint LANGUAGE plpgsql SET hnsw.ef_search = 40 SET hnsw.use_copy = on AS $$
+DECLARE
+	plan json;
+BEGIN
+	PERFORM set_config('hnsw.ef_search', ef::text, true), set_config('hnsw.use_copy', use_copy::text, true);
+	EXECUTE format('EXPLAIN (ANALYZE, BUFFERS, FORMAT json) SELECT ARRAY(SELECT id FROM item ORDER BY v <-> q LIMIT 10) FROM (%s) s (q)', queries) INTO plan;
+	RETURN (plan #>> '{0, Plan, Shared Hit Blocks}')::bigint + (plan #>> '{0, Plan, Shared Read Blocks}')::bigint;
+END $$;
+
+-- The centre comes from rows that are deleted, so the codes err a little more than a document's chunks differ.
+CREATE TABLE item AS SELECT id, (v + array_fill(0.3, '{128}')::vector)::vector(128) AS v FROM chunk WHERE id % 24 = 0;
+CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops);
+DELETE FROM item;
+INSERT INTO item SELECT * FROM chunk WHERE id <= 2500;
+DO $$BEGIN PERFORM hnsw_merge('item_v'); END$$;
+VACUUM ANALYZE item;
+SELECT cmp_ok(buffers(queries, 10, false)::numeric / buffers(queries, 40, false), '<', 0.6, 'a narrow beam among chunks is not repeated')
+FROM (VALUES ('SELECT v FROM chunk WHERE id <= 2500 AND id % 49 = 0')) t (queries);
+
+-- Some inserted twins get the usual edges, so a walk meets many of them at once.
+TRUNCATE item;
+INSERT INTO item SELECT id, v FROM chunk WHERE id <= 300;
+REINDEX INDEX item_v;
+INSERT INTO item SELECT -generate_series(1, 8000), v FROM chunk WHERE id = 1;
+DO $$BEGIN PERFORM hnsw_merge('item_v'), hnsw_prewarm('item_v'); END$$;
+SELECT buffers('SELECT v FROM chunk WHERE id = 1', 40, true) AS after_inserts \gset
+REINDEX INDEX item_v;
+DO $$BEGIN PERFORM hnsw_prewarm('item_v'); END$$;
+SELECT cmp_ok(:after_inserts::numeric / buffers('SELECT v FROM chunk WHERE id = 1', 40, true), '<', 1.5, 'inserted equal rows cost a search little more than built ones');
+
 CREATE TABLE drift AS SELECT id, ARRAY(SELECT random() - 0.5 + id / 3000.0 FROM generate_series(1, 16))::vector(16) AS v
 FROM generate_series(1, 4000) id;
 CREATE INDEX drift_v ON drift USING hnsw (v vector_ip_ops) WITH (m = 4);

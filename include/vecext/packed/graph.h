@@ -98,12 +98,12 @@ struct Shape {
 /* Readers use the atomic members. The rest is the writer's. */
 struct State {
 	std::atomic<uint32_t> entry;       /* the record where searches begin */
-	std::atomic<float> typical_length; /* of vectors, for inner products */
+	std::atomic<float> typical_length; /* of the present vectors, for inner products */
 	std::atomic<uint32_t> removals;    /* counts removed records */
 	std::atomic<uint32_t> highest;     /* record number handed out so far */
 	uint32_t free;                     /* records that may be used again */
 	uint32_t retired;                  /* removed records that edges may still name */
-	uint64_t added;
+	uint64_t counted;                  /* records in length_sum */
 	double length_sum;
 };
 

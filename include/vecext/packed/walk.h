@@ -32,7 +32,15 @@ struct Measured {
 	uint32_t node;
 	RowId row; /* as in Head */
 	uint8_t row_count;
+	uint32_t twins; /* nodes with the same vector that were measured before */
 };
+
+/* A rank needs no more nodes with one vector. */
+inline bool is_needed_twin(uint32_t twins, uint64_t rank)
+{
+	constexpr uint32_t kTwinsPerRank = 2;
+	return twins / kTwinsPerRank < rank;
+}
 
 enum class WalkEnd {
 	kSettled,
@@ -88,7 +96,7 @@ private:
 	WalkEnd walk_on(const Graph &graph, uint32_t pause);
 	bool step(const Graph &graph, uint32_t record, uint32_t next);
 	uint32_t count_twin(const Reading &reading);
-	bool note(const Reading &reading);
+	bool note(const Reading &reading, uint32_t twins);
 	void rank_node(const Reading &reading);
 	void raise_rank();
 	void expand_deferred(const Graph &graph);

@@ -48,11 +48,13 @@ public:
 private:
 	/* Codes the vector in integers_. Leaves the levels in levels_. */
 	Code encode(const Head &head) noexcept;
+	void count_length(const Head &head, int records) noexcept; /* 1 or -1 */
 	bool has_vector(uint32_t record, const hnsw::Value &value) noexcept;
 	uint32_t target_of(hnsw::ConstNodeRecord source, uint32_t slot) const noexcept;
 
 	Graph graph_{};
 	const hnsw::CodeSpace *space_ = nullptr;
+	float centre_squared_ = 0;
 	float *floats_ = nullptr;
 	int8_t *integers_ = nullptr;
 	uint8_t *levels_ = nullptr;

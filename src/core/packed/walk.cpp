@@ -244,16 +244,15 @@ bool Walk::step(const Graph &graph, uint32_t record, uint32_t next)
 		return false;
 	if (reading.head.state == NodeState::kFree || reading.head.level != 0 || !std::isfinite(reading.score))
 		return true; /* it was removed, or reused, after the edge to it was read */
-	constexpr uint32_t kTwinsPerRank = 2;
 	const uint32_t twins = count_twin(reading);
-	if (reading.score < expand_below_ && twins / kTwinsPerRank < rule_.rank) {
+	if (reading.score < expand_below_ && is_needed_twin(twins, rule_.rank)) {
 		expanded_ += twins == 0;
 		candidates_.meet(graph, {reading.targets, slots_in(graph, reading.head)});
 		candidates_.estimate(graph, query_->weights, kCodesAhead);
 	} else {
 		deferred_.push_back({reading.score, record});
 	}
-	if (reading.head.state == NodeState::kLive && note(reading) && twins == 0)
+	if (reading.head.state == NodeState::kLive && note(reading, twins) && twins == 0)
 		rank_node(reading);
 	set_limits();
 	return true;
@@ -270,13 +269,13 @@ uint32_t Walk::count_twin(const Reading &reading)
 	return twins.met++;
 }
 
-bool Walk::note(const Reading &reading)
+bool Walk::note(const Reading &reading, uint32_t twins)
 {
 	const Head &head = reading.head;
 	const Bounds bounds = query_->likely_bounds(head, reading.score);
 	if (!(bounds.least <= bounds.most))
 		return false; /* only a damaged record has none */
-	measured_.push_back({reading.score, bounds, head.node, head.row, head.row_count});
+	measured_.push_back({reading.score, bounds, head.node, head.row, head.row_count, twins});
 	return true;
 }
 

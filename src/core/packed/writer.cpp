@@ -130,6 +130,7 @@ void Writer::init(Arena arena, const Graph &graph, const hnsw::CodeSpace *space)
 {
 	graph_ = graph;
 	space_ = space;
+	centre_squared_ = kernels().norm_squared_f32(space->centre, space->dims);
 	floats_ = arena.allocate<float>(graph.shape.dims);
 	integers_ = arena.allocate<int8_t>(graph.shape.dims);
 	levels_ = arena.allocate<uint8_t>(level_bytes(graph.shape));
@@ -167,11 +168,23 @@ void Writer::add(uint32_t node, const hnsw::NodeHeader &header, const hnsw::Valu
 	});
 	graph_.records_of_nodes()[node] = record;
 	set_rows(graph_, node, header);
+	count_length(head, 1);
+}
+
+/* The head gives the length, so a removal takes away what was added. */
+void Writer::count_length(const Head &head, int records) noexcept
+{
 	if (space_->metric != Metric::kInnerProduct)
 		return;
-	state.length_sum += hnsw::value_norm(kernels(), space_->element, space_->dims, value.data);
-	state.typical_length.store(static_cast<float>(state.length_sum / static_cast<double>(++state.added)),
-							   std::memory_order_relaxed);
+	State &state = *graph_.state;
+	const double squared = double{centre_squared_} - head.bias + head.norm_squared;
+	state.length_sum += std::isfinite(squared) ? records * std::sqrt(std::max(squared, 0.0)) : 0;
+	state.counted += records;
+	if (state.counted == 0)
+		state.length_sum = 0;
+	else
+		state.typical_length.store(static_cast<float>(state.length_sum / static_cast<double>(state.counted)),
+								   std::memory_order_relaxed);
 }
 
 void Writer::remove(uint32_t node) noexcept
@@ -181,6 +194,7 @@ void Writer::remove(uint32_t node) noexcept
 	if (record == kNoRecord || state.free + state.retired >= graph_.shape.records)
 		return;
 	state.removals++;
+	count_length(graph_.head(record), -1);
 	set_rows(graph_, node, {});
 	graph_.records_of_nodes()[node] = kNoRecord;
 	graph_.free_records()[state.free + state.retired++] = record;

@@ -200,13 +200,16 @@ GraphWay CopyWalk::settle(const SharedCopy &copy, uint32 ef)
 }
 
 /* Adds the rows of the nodes that can lie within the horizon. False if most nodes of the walk can: then rounding errors
- * have steered it. That happens among near copies of each other, however far they are from the query. */
+ * have steered it. That happens among near copies of each other, however far they are from the query. Exact copies
+ * beyond those that the rank needs wait for a later round. */
 bool CopyWalk::collect_nearest()
 {
 	constexpr uint64 kLeastPerRank = 4;
 	set_horizon();
 	const std::span<packed::Measured> rest = walk_.measured().subspan(collected_);
-	const auto beyond = std::ranges::partition(rest, [&](const auto &node) { return node.bounds.least <= horizon_; });
+	const auto beyond = std::ranges::partition(rest, [&](const packed::Measured &node) {
+		return node.bounds.least <= horizon_ && (is_last_ || packed::is_needed_twin(node.twins, rank_));
+	});
 	const size_t count = rest.size() - beyond.size();
 	collected_ += count;
 	if (!is_last_ && collected_ > kLeastPerRank * rank_ &&

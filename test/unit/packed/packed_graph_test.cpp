@@ -1,6 +1,7 @@
 /* packed_graph_test.cpp: walks find the nearest nodes, bounds hold, and the writer follows changes beside readers. */
 #include <gtest/gtest.h>
 
+#include <array>
 #include <map>
 #include <set>
 #include <thread>
@@ -103,6 +104,27 @@ TEST_P(PackedMetric, CodesBoundTheNearestNodeAsVectorsDo)
 				ASSERT_GT(bound, nearest - (median - nearest) / 5);
 			}
 		}
+	}
+}
+
+/* A query is scaled to that length, and its estimates err much more at a wrong one. */
+TEST(PackedWriter, TheTypicalLengthIsThatOfThePresentVectors)
+{
+	constexpr uint32_t kNodes = 100;
+	Mirror mirror(Metric::kInnerProduct, 100, kNodes, 4, 1);
+	for (int round = 0; round < 500; round++) {
+		const uint32_t node = mirror.random() % kNodes;
+		const float factor = std::array{0.0f, 1.0f, 1.0f, 1000.0f}[round < 50 ? mirror.random() % 4 : 1];
+		mirror.vectors[node] = mirror.draw();
+		for (float &element : mirror.vectors[node])
+			element *= factor;
+		mirror.writer.remove(node);
+		mirror.writer.reuse_removed();
+		mirror.writer.add(node, mirror.source(node).header(), mirror.value(mirror.vectors[node]));
+		double sum = 0;
+		for (const std::vector<float> &vector : mirror.vectors)
+			sum += std::sqrt(std::inner_product(vector.begin(), vector.end(), vector.begin(), 0.0));
+		ASSERT_NEAR(mirror.state.typical_length / (sum / kNodes), 1, 0.001) << "round " << round;
 	}
 }
 
