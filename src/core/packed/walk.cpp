@@ -263,8 +263,14 @@ uint32_t Walk::count_twin(const Reading &reading)
 {
 	if (reading.head.state != NodeState::kLive)
 		return 0;
-	Twins &twins = twins_[std::bit_cast<uint32_t>(reading.score) % kTwinSlots];
-	if (twins.score != reading.score || twins.bias != reading.head.bias)
+	/* A vector has two slots to choose from, so that single nodes do not push a long series out. */
+	const auto is_own = [&](const Twins &slot) {
+		return slot.score == reading.score && slot.bias == reading.head.bias;
+	};
+	const uint32_t first = std::bit_cast<uint32_t>(reading.score) % kTwinSlots;
+	Twins &one = twins_[first], &other = twins_[(first + 1) % kTwinSlots];
+	Twins &twins = is_own(one) || (!is_own(other) && one.met <= other.met) ? one : other;
+	if (!is_own(twins))
 		twins = {reading.score, reading.head.bias, 0};
 	return twins.met++;
 }

@@ -107,6 +107,26 @@ TEST_P(PackedMetric, CodesBoundTheNearestNodeAsVectorsDo)
 	}
 }
 
+/* If other nodes made the count begin again, twins would take several ranks. */
+TEST(PackedTwins, AWalkCountsThemAcrossOtherNodes)
+{
+	constexpr uint32_t kNodes = 400, kStep = 8;
+	for (uint32_t seed = 1; seed <= 5; seed++) {
+		Mirror mirror(Metric::kL2, 100, kNodes, 16, seed);
+		for (uint32_t node = kStep; node < kNodes; node += kStep) {
+			mirror.writer.remove(node);
+			mirror.writer.reuse_removed();
+			mirror.writer.add(node, mirror.source(node).header(), mirror.value(mirror.vectors[0]));
+			mirror.writer.link(node, mirror.source(node));
+		}
+		MirrorSearch search(mirror, mirror.draw());
+		ASSERT_EQ(search.settle({kNodes, 0.2f, kNodes, kNodes}), WalkEnd::kSettled);
+		const auto is_first = [](const Measured &node) { return node.node % kStep == 0 && node.twins == 0; };
+		EXPECT_LE(std::ranges::count_if(search.walk.measured(), is_first), 2) << "seed " << seed;
+		EXPECT_GE(std::ranges::max(search.walk.measured(), {}, &Measured::twins).twins, kNodes / kStep - 3);
+	}
+}
+
 /* A query is scaled to that length, and its estimates err much more at a wrong one. */
 TEST(PackedWriter, TheTypicalLengthIsThatOfThePresentVectors)
 {
