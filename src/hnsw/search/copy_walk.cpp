@@ -126,7 +126,7 @@ bool CopyWalk::walk_to_rank(uint32 rank)
 candidates::BatchEnd CopyWalk::settled() const
 {
 	if (!is_lean_ || is_last_)
-		return {.horizon = {horizon_}};
+		return {.horizon = {horizon_}, .quota = rows_before_twins_};
 	const ScanRequest &wants = search_->progress.wants;
 	const uint64 rank =
 		wants.filter == ScanFilter::kNone ? rank_ : uint64{rank_} * wants.trusted_rank / first_rank(wants, true);
@@ -219,7 +219,23 @@ bool CopyWalk::collect_nearest()
 		CHECK_FOR_INTERRUPTS();
 		collect(rest.subspan(first, std::min(count - first, kTogether)));
 	}
+	note_waiting_twins();
 	return true;
+}
+
+/* The horizon lies a little beyond the twins, so it would let farther rows pass those that wait. */
+void CopyWalk::note_waiting_twins()
+{
+	const std::span<const packed::Measured> all = walk_.measured();
+	const packed::Measured *twin = nullptr;
+	for (const packed::Measured &node : all.subspan(collected_))
+		if (node.bounds.least <= horizon_ && (twin == nullptr || node.bounds.least < twin->bounds.least))
+			twin = &node;
+	waiting_twins_ = twin != nullptr ? twin->bounds.least : kNoRange;
+	rows_before_twins_ = twin != nullptr ? 0 : PG_UINT64_MAX;
+	for (const packed::Measured &node : all.first(twin != nullptr ? collected_ : 0))
+		if (node.score == twin->score || node.bounds.most <= waiting_twins_)
+			rows_before_twins_ += node.row_count;
 }
 
 /* A distance that `rank` nodes do not exceed. */
@@ -264,23 +280,26 @@ uint32 CopyWalk::apply_filter(std::span<const packed::Measured> nodes, uint32 *p
 }
 
 /* The copy's distances are better than those of a compact index's codes, which are not read. A stale record would give
- * a wrong bound, so such rows get none, and all are rescored. */
-void CopyWalk::collect(std::span<const packed::Measured> nodes)
+ * a wrong bound, so such rows get none, and all are rescored. Each node's row_count becomes that of its added rows. */
+void CopyWalk::collect(std::span<packed::Measured> nodes)
 {
 	IndexReader &reader = search_->reader;
 	ArenaVector<FoundRow> &rows = search_->found.rows;
 	uint32 passed = 0, ids[kTogether], places[kTogether], count = 0;
 	const uint32 failed = search_->progress.wants.filter != ScanFilter::kNone ? apply_filter(nodes, &passed) : 0;
-	for (uint32 i = 0; i < nodes.size(); i++)
+	for (uint32 i = 0; i < nodes.size(); i++) {
+		nodes[i].row_count = 0;
 		if ((failed >> i & 1) == 0 && nodes_.insert(nodes[i].node)) {
 			ids[count] = nodes[i].node;
 			places[count++] = i;
 		}
+	}
 	prefetch_node_pages(reader, {ids, count});
 	const uint32 first = rows.size();
 	const bool rescores = search_->query.rescore != RescoreFrom::kNothing;
 	for (const uint32 place : std::span(places, count)) {
-		const packed::Measured &node = nodes[place];
+		packed::Measured &node = nodes[place];
+		const uint32 before = rows.size();
 		if (rescores) {
 			search_->layer.counters.nodes_visited++;
 			reader.graph.visit(node.node, [&](ConstNodeRecord record) {
@@ -290,6 +309,7 @@ void CopyWalk::collect(std::span<const packed::Measured> nodes)
 			score_nodes(reader.graph, search_->query.core, search_->layer.counters, &node.node, 1,
 						collect_rows(search_));
 		}
+		node.row_count = rows.size() - before;
 		if ((passed >> place & 1) != 0 && rows.size() > first && rows.back().row == node.row)
 			rows.back().has_passed = true;
 	}

@@ -25,6 +25,8 @@ public:
 
 	/* What the rounds so far have settled. */
 	candidates::BatchEnd settled() const;
+	/* Twins that wait for a later round lie no nearer, though they may lie within the horizon. */
+	float waiting_twins() const { return waiting_twins_; }
 	uint32 rank() const { return rank_; }
 	/* Nodes whose only row has failed the filter. */
 	uint32 rejected() const { return rejected_; }
@@ -39,8 +41,9 @@ private:
 	GraphWay settle(const SharedCopy &copy, uint32 ef);
 	bool collect_nearest();
 	void set_horizon();
+	void note_waiting_twins();
 	uint32 apply_filter(std::span<const packed::Measured> nodes, uint32 *passed);
-	void collect(std::span<const packed::Measured> nodes);
+	void collect(std::span<packed::Measured> nodes);
 
 	IndexSearch *search_ = nullptr;
 	EntryRef source_ = {};
@@ -57,7 +60,9 @@ private:
 	/* In a full copy. */
 	uint32 collected_ = 0; /* the first so many of measured() */
 	uint32 rejected_ = 0;
-	float horizon_ = kNoRange; /* the rows up to this distance are found */
+	float horizon_ = kNoRange; /* the rows up to this distance are found, but those of waiting twins */
+	float waiting_twins_ = kNoRange;
+	uint64 rows_before_twins_ = PG_UINT64_MAX; /* found rows that are surely no farther than those */
 
 	/* In a lean copy: nodes that lie too near to the query for their codes (near_copies.h). */
 	uint32 blurred_ = 0;

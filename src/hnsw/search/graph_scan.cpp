@@ -256,7 +256,8 @@ private:
 
 	bool has_left_range(const Demand &demand) const
 	{
-		return std::isfinite(horizon()) && std::min(horizon(), demand.nearest.value) > wants_.range;
+		return std::isfinite(horizon()) &&
+			   std::min({horizon(), demand.nearest.value, double{copy_.waiting_twins()}}) > wants_.range;
 	}
 
 	/* A beam forgets what it had no room for, so a wider one starts from the top. Its rows are not measured again. */
