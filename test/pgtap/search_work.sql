@@ -56,9 +56,9 @@ SELECT is(rows_read($$SELECT id FROM page WHERE day = 7 AND id < 5000 AND body @
 
 CREATE SEQUENCE calls;
 CREATE FUNCTION is_dear(id int) RETURNS boolean STABLE LANGUAGE plpgsql AS 'BEGIN RETURN nextval(''calls'') > 0; END';
-SELECT lives_ok('SELECT p.id FROM page p JOIN (SELECT * FROM folder WHERE id BETWEEN 1 AND 9) f ON f.id = p.shelf
-	WHERE is_dear(p.id) AND p.id < 6000 ORDER BY v <-> q() LIMIT 50');
-SELECT cmp_ok(nextval('calls'), '<', 400::bigint, 'the keys of a join are tested before a dear condition');
+SELECT rows_checked('SELECT p.id FROM page p JOIN (SELECT * FROM folder WHERE id BETWEEN 1 AND 9) f ON f.id = p.shelf
+	WHERE is_dear(p.id) AND p.id < 6000 ORDER BY v <-> q() LIMIT 50') AS checked \gset
+SELECT cmp_ok(nextval('calls'), '<', :checked::bigint / 5, 'the keys of a join are tested before a dear condition');
 
 ALTER TABLE page ENABLE ROW LEVEL SECURITY;
 CREATE POLICY own ON page USING (folder IN (SELECT id FROM folder WHERE title NOT LIKE '0%'));

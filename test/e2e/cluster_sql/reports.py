@@ -169,10 +169,15 @@ def test_payload_indexes_serve_plain_fields(sql, a, b, c):
     )
     for peer in peers:
         peer("VACUUM ANALYZE")
-    before = rows_read(peers, tables)
-    for each in INDEXED:
-        compare(sql, each)
-    assert rows_read(peers, tables) - before < POINTS / 2, "a statement has scanned the shards"
+
+    def reads_few_rows():
+        before = rows_read(peers, tables)
+        for each in INDEXED:
+            compare(sql, each)
+        return rows_read(peers, tables) - before < POINTS / 2
+
+    # The counts of an index build can arrive late. A statement that scans the shards does so in every round.
+    wait_until(reads_few_rows, "a round without a scan of the shards", seconds=20)
     compare_at_random(sql, 1, 300)
 
 
