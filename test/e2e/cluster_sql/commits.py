@@ -452,6 +452,15 @@ def test_a_key_that_may_only_read_a_collection_hides_no_skew(pair):
     viewer.refuses("40001", "COMMIT")
 
 
+def test_a_serializable_search_hides_no_skew(pair):
+    (viewer, searcher), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    search = "SELECT id FROM banks.east ORDER BY vector <#> '[1,0,0,0]' LIMIT 1"
+    viewer("UPDATE qdrant.east SET vector = '[1,0,0,0]' WHERE id = 1")
+    viewer(f"{begin}; TABLE qdrant.west")
+    searcher(f"{begin}; {search}; {ADD.format('banks.west', 1)}; COMMIT")
+    viewer.refuses("40001", f"{ADD.format('qdrant.east', 1)}; COMMIT")
+
+
 def test_of_two_skewed_commits_at_one_moment_one_succeeds(pair):
     for level, lock in [("SERIALIZABLE", ""), ("READ COMMITTED", "FOR SHARE")] * 4:
         for sql, bank in zip(pair, BANKS, strict=True):
