@@ -6,6 +6,7 @@
 #include "foreign/modify.h"
 
 extern "C" {
+#include "access/xact.h"
 #include "catalog/namespace.h"
 #include "catalog/pg_type.h"
 #include "commands/trigger.h"
@@ -21,6 +22,7 @@ extern "C" {
 #include "foreign/description.h"
 #include "foreign/pending_writes.h"
 #include "foreign/remote_read.h"
+#include "foreign/serial_reads.h"
 
 namespace vecext::foreign {
 
@@ -98,6 +100,8 @@ public:
 		}
 		Form_pg_attribute key = special_.key ? TupleDescAttr(RelationGetDescr(shape), special_.key - 1) : nullptr;
 		target_ = write_target(table, user, {kind, names.bytes(), key ? column_name(key) : ""});
+		if (kind == rows::Write::kInsertNew && IsolationIsSerializable())
+			serial_ = serial_table(table, user, target_->form.key_column);
 	}
 
 	/* A join may bring a point several times. As in a table, only the first time counts. */
@@ -148,7 +152,7 @@ private:
 	{
 		if (const std::optional<PointState> written = WrittenPoints(target_->remote, InvalidCommandId).state_of(point))
 			return written->kind != rows::Write::kDelete;
-		StoredVersions stored(target_->remote, target_->form.key_column, {&point.id, 1});
+		StoredVersions stored(target_->remote, target_->form.key_column, {&point.id, 1}, serial_);
 		for (StoredVersion found{}; stored.next(&found);)
 			if (found.point == point)
 				return true;
@@ -194,6 +198,7 @@ private:
 	SpecialColumns special_;
 	MemoryContext memory_;
 	const WriteTarget *target_ = nullptr;
+	const SerialTable *serial_ = nullptr; /* whether a point exists is a read */
 	List *columns_ = NIL;
 	AttrNumber read_[std::size(kReadColumnNames)] = {};
 	HTAB *changed_ = nullptr;

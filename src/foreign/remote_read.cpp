@@ -316,12 +316,14 @@ void RemoteRead::sort_all()
 
 /* ---- versions ---- */
 
-StoredVersions::StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids)
+StoredVersions::StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids,
+							   const SerialTable *serial)
 {
 	columns_.add("version", "bigint");
 	if (!key_column.empty())
 		columns_.add(key_column, "jsonb");
-	read_.emplace(ReadRequest{.table = table, .columns = &columns_, .has_key = !key_column.empty(), .ids = ids});
+	read_.emplace(ReadRequest{
+		.table = table, .columns = &columns_, .has_key = !key_column.empty(), .ids = ids, .serial = serial});
 }
 
 bool StoredVersions::next(StoredVersion *found)

@@ -117,7 +117,8 @@ struct StoredVersion {
 /* The points that have these ids, under any shard key. `key_column` is empty for none. */
 class StoredVersions {
 public:
-	StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids);
+	StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids,
+				   const SerialTable *serial = nullptr);
 	bool next(StoredVersion *found);
 
 	/* All that are left, by their rank(), in the current memory context. */

@@ -30,6 +30,7 @@ struct WantedCollection {
 	uint8 serial = 0; /* rows::SerialFlags */
 	bool is_load = false;
 	std::string_view receipt = kEmptyReceipt;
+	std::optional<uint64> deployment{}; /* once it was asked for */
 
 	uint64 transaction() const { return rows::Reader(receipt).number(); }
 	bool is_held() const { return receipt != kEmptyReceipt; }
@@ -50,19 +51,25 @@ WantedCollection *find_wanted(const RemoteTable &table)
 }
 
 /* 0 for a server before 0.5.0, which holds nothing. */
-uint64 deployment_of(const RemoteTable &table)
+uint64 deployment_of(WantedCollection &wanted)
 {
-	const Reply reply = try_request(table.endpoint, {"GET", psprintf("%s&points=false", rows_path(table))});
+	if (wanted.deployment)
+		return *wanted.deployment;
+	const Reply reply =
+		try_request(wanted.remote.endpoint, {"GET", psprintf("%s&points=false", rows_path(wanted.remote))});
 	const JsonbValue *text = reply.sqlstate == 0 ? member_of(result_of(reply.body), "deployment") : nullptr;
 	const bool is_text = text && text->type == jbvString;
-	return is_text ? strtou64(pnstrdup(text->val.string.val, text->val.string.len), nullptr, 10) : 0;
+	return wanted.deployment.emplace(
+		is_text ? strtou64(pnstrdup(text->val.string.val, text->val.string.len), nullptr, 10) : 0);
 }
 
-/* Two servers may have collections of one name. Each database has its own names for them, so they are asked. */
-bool comes_before(const WantedCollection &wanted, const RemoteTable &table, uint64 identity)
+/* Deployments come first, because a commit also waits for one of a node's few transactions. Each database has its own
+ * names for the servers, so they are asked. */
+bool comes_before(WantedCollection &a, WantedCollection &b)
 {
-	return wanted.identity != identity ? wanted.identity < identity
-									   : deployment_of(wanted.remote) < deployment_of(table);
+	if (a.remote.endpoint.server == b.remote.endpoint.server)
+		return a.identity < b.identity;
+	return std::pair(deployment_of(a), a.identity) < std::pair(deployment_of(b), b.identity);
 }
 
 WantedCollection &wanted_collection(const RemoteTable &table)
@@ -71,13 +78,13 @@ WantedCollection &wanted_collection(const RemoteTable &table)
 		known->remote = table;
 		return *known;
 	}
-	const uint64 identity = hold_to_collection(table);
+	auto *added = new (palloc(sizeof(WantedCollection)))
+		WantedCollection{table, hold_to_collection(table), nullptr, list_make1(makeStringInfo())};
 	WantedCollection **place = &reserved.collections;
-	while (*place && comes_before(**place, table, identity))
+	while (*place && comes_before(**place, *added))
 		place = &(*place)->next;
-	*place =
-		new (palloc(sizeof(WantedCollection))) WantedCollection{table, identity, *place, list_make1(makeStringInfo())};
-	return **place;
+	added->next = std::exchange(*place, added);
+	return *added;
 }
 
 enum class StepRoute : uint8_t { kOfWrites, kOfReads };

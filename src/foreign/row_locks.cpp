@@ -120,17 +120,16 @@ bool want_unwritten_locks()
 {
 	bool has_any = false;
 	for (const LockedTable *table = locked_tables; table; table = table->next) {
+		/* The server would wait for the rows that this transaction has locked through a view. */
+		if (has_written_own_tables(table->remote))
+			continue;
 		const WrittenPoints written(table->remote, InvalidCommandId);
-		/* The rows of a SERIALIZABLE search are locks. A node would take them for plain inserts, and not hold them. */
-		const bool counts_as_read = IsolationIsSerializable() && !has_written_own_tables(table->remote);
 		for (const RowLock *lock : table->in_order) {
 			if (written.contains(lock->seen.point))
 				continue;
 			want_point(table->remote, lock->seen.point.id,
 					   lock->shard_key ? rows::Field(bytes_of(lock->shard_key)) : std::nullopt);
 			has_any = true;
-			if (counts_as_read)
-				want_as_read(table->remote);
 		}
 	}
 	return has_any;

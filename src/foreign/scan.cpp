@@ -196,16 +196,15 @@ private:
 
 	/* ---- REPEATABLE READ and SERIALIZABLE ---- */
 
-	/* A repeated search may find other points although nothing has changed. So its rows count as locked instead. */
 	void follow_isolation_level()
 	{
 		reads_ = read_table(plan_.table, plan_.user, key_column());
 		is_target_ = ExecRelationIsTargetRelation(node_->ss.ps.state, scan_->scan.scanrelid);
-		if (IsolationIsSerializable() && plan_.kind == rows::Read::kNearest)
-			plan_.locks_rows = true;
-		else if (IsolationIsSerializable())
-			serial_ = serial_table(plan_.table, plan_.user);
+		if (IsolationIsSerializable())
+			serial_ = serial_table(plan_.table, plan_.user, key_column());
 	}
+
+	bool is_search() const { return plan_.kind == rows::Read::kNearest; }
 
 	void remember_ids(std::span<const IdBytes> ids) const
 	{
@@ -226,6 +225,8 @@ private:
 			lock_row(locks_, seen, key);
 		if (reads_ && !is_target_)
 			note_read(reads_, seen);
+		if (serial_ && is_search())
+			note_found(serial_, seen);
 	}
 
 	/* ---- a pass over the collection, from a start or a rescan to the next ---- */
@@ -289,7 +290,7 @@ private:
 							   .direction = plan_.direction,
 							   .sorted_above = plan_.sorted_above,
 							   .counters = &counters_,
-							   .serial = serial_};
+							   .serial = is_search() ? nullptr : serial_};
 		add_trees(&request);
 		request.additions.count = groups_ ? groups_->fields() : 0;
 		if (plan_.kind == rows::Read::kFirst && request.limit == rows::kMaxLimit) {
@@ -299,8 +300,7 @@ private:
 		const NullableDatum ids = ids_ ? value_of(linitial(ids_)) : NullableDatum{};
 		if (ids_ && !(plan_.ids_from_join && is_incomplete_list(ids)))
 			request.ids = named_ids(type_of_state(linitial(ids_)), ids);
-		if (plan_.ids_from_join && plan_.kind == rows::Read::kNearest && request.ids &&
-			request.ids->size() > kMostSearchedKeys)
+		if (plan_.ids_from_join && is_search() && request.ids && request.ids->size() > kMostSearchedKeys)
 			request.ids.reset();
 		return request;
 	}
@@ -309,8 +309,7 @@ private:
 	{
 		if (!own_test_) {
 			MemoryContext before = MemoryContextSwitchTo(node_->ss.ps.state->es_query_cxt);
-			auto *distance =
-				plan_.kind == rows::Read::kNearest ? static_cast<Expr *>(linitial(expressions(kScanOrders))) : nullptr;
+			auto *distance = is_search() ? static_cast<Expr *>(linitial(expressions(kScanOrders))) : nullptr;
 			own_test_ =
 				candidates::create<OwnRowTest>(&node_->ss.ps, shape_, columns_, expressions(kScanConditions), distance);
 			MemoryContextSwitchTo(before);
@@ -379,7 +378,7 @@ private:
 	int version_place_ = -1, key_place_ = -1;
 	ReadCounters counters_{};
 	ReadTable *reads_ = nullptr;
-	const SerialTable *serial_ = nullptr;
+	SerialTable *serial_ = nullptr;
 	bool is_target_ = false; /* of an UPDATE or a DELETE; known only with reads_ */
 
 	/* One of these two is set. */

@@ -1,6 +1,7 @@
 /*
  * serial_reads.cpp: see serial_reads.h.
  */
+#include <algorithm>
 #include <new>
 
 #include "foreign/remote_row.h"
@@ -12,13 +13,16 @@
 #include "foreign/row_log.h"
 #include "foreign/serial_commits.h"
 #include "foreign/transaction.h"
+#include "pg/arena.h"
 
 namespace vecext::foreign {
 
 struct SerialTable {
 	Oid table, user;
 	RemoteTable remote;
-	const SerialTable *next;
+	std::string_view key_column;
+	ArenaVector<StoredVersion> found; /* by searches */
+	SerialTable *next;
 };
 
 namespace {
@@ -32,9 +36,10 @@ struct LoggedRead {
 
 /* All in TopTransactionContext. */
 struct SerialReads {
-	const SerialTable *tables;
+	SerialTable *tables;
 	RowLog log;
 	int scans;
+	bool has_read;
 } serial;
 
 /* Replicas may return their groups in different orders. */
@@ -48,6 +53,14 @@ uint64 digest_of_answer(std::string_view answer, int fields)
 	return sum;
 }
 
+[[noreturn]] void refuse_changed_read(const SerialTable &table)
+{
+	ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+					errmsg("the result of a read of collection \"%s\" has changed during the transaction",
+						   table.remote.collection),
+					errhint("Try the transaction again.")));
+}
+
 /* Returns the place of the next one. */
 int64 repeat_read_at(int64 place)
 {
@@ -58,26 +71,38 @@ int64 repeat_read_at(int64 place)
 	serial.log.read(place, path, read.bytes);
 	const Request request = {"POST", path, std::string_view(path, read.bytes).substr(strlen(path) + 1)};
 	if (digest_of_answer(send_request(read.table->remote.endpoint, request), read.fields) != read.digest)
-		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
-						errmsg("the result of a read of collection \"%s\" has changed during the transaction",
-							   read.table->remote.collection),
-						errhint("Try the transaction again.")));
+		refuse_changed_read(*read.table);
 	return place + read.bytes;
+}
+
+void check_found_points(const SerialTable &table, std::span<const StoredVersion> found)
+{
+	ArenaVector<IdBytes> ids;
+	ids.init(pg::context_arena(CurrentMemoryContext), found.size());
+	for (const StoredVersion &seen : found)
+		ids.push_back(seen.id());
+	const std::span<const StoredVersion> stored =
+		StoredVersions(table.remote, table.key_column, sorted_once(ids)).sorted();
+	for (const StoredVersion &seen : found)
+		if (std::ranges::count(std::ranges::equal_range(stored, seen.rank(), {}, &StoredVersion::rank), seen) == 0)
+			refuse_changed_read(table);
 }
 
 } /* namespace */
 
-const SerialTable *serial_table(Oid table, Oid user)
+SerialTable *serial_table(Oid table, Oid user, std::string_view key_column)
 {
 	follow_transaction();
 	serial.scans++;
 	user = OidIsValid(user) ? user : GetUserId();
-	for (const SerialTable *known = serial.tables; known; known = known->next)
+	for (SerialTable *known = serial.tables; known; known = known->next)
 		if (known->table == table && known->user == user)
 			return known;
 	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
-	serial.tables =
-		new (palloc(sizeof(SerialTable))) SerialTable{table, user, remote_table(table, user), serial.tables};
+	auto *added = new (palloc(sizeof(SerialTable)))
+		SerialTable{table, user, remote_table(table, user), bytes_of(bytea_of(key_column)), {}, serial.tables};
+	added->found.init(pg::context_arena(TopTransactionContext), 0);
+	serial.tables = added;
 	MemoryContextSwitchTo(before);
 	return serial.tables;
 }
@@ -89,6 +114,13 @@ void note_answer(const SerialTable *table, const Request &request, int fields, s
 	sent.append(request.body);
 	const LoggedRead head = {table, digest_of_answer(answer, fields), fields, sent.text->len};
 	serial.log.append({reinterpret_cast<const char *>(&head), sizeof(head)}, sent.bytes());
+	serial.has_read = true;
+}
+
+void note_found(SerialTable *table, const StoredVersion &seen)
+{
+	table->found.push_back(seen);
+	serial.has_read = true;
 }
 
 int serial_scans()
@@ -106,7 +138,7 @@ void want_turns_of_reads()
 
 void await_turns_of_reads()
 {
-	if (serial.log.size() == 0)
+	if (!serial.has_read)
 		return;
 	for (const SerialTable *table = serial.tables; table; table = table->next)
 		await_turn(table->remote);
@@ -121,7 +153,7 @@ void declare_unreserved_reads()
 
 void repeat_serial_reads()
 {
-	if (serial.log.size() == 0)
+	if (!serial.has_read)
 		return;
 	MemoryContext memory = AllocSetContextCreate(CurrentMemoryContext, "vecext_fdw answer", ALLOCSET_DEFAULT_SIZES);
 	MemoryContext before = MemoryContextSwitchTo(memory);
@@ -129,6 +161,12 @@ void repeat_serial_reads()
 		require_reservations();
 		place = repeat_read_at(place);
 	}
+	constexpr size_t kPointsAtOnce = 3000;
+	for (const SerialTable *table = serial.tables; table; table = table->next)
+		for (size_t first = 0; first < table->found.size(); first += kPointsAtOnce, MemoryContextReset(memory)) {
+			require_reservations();
+			check_found_points(*table, {table->found.begin() + first, Min(kPointsAtOnce, table->found.size() - first)});
+		}
 	MemoryContextSwitchTo(before);
 	MemoryContextDelete(memory);
 }

@@ -4,8 +4,13 @@
  * Its COMMIT repeats them while it has the turns of their collections. If all answers are the same, the whole
  * transaction could have run at that moment. That covers aggregates and new points too.
  * The requests take work_mem, and then a temporary file.
+ *
+ * A repeated search may find other points although nothing has changed. So the versions of its points are read again
+ * instead, and each takes about 70 bytes. All reads outlast a rollback to a savepoint.
  */
 #pragma once
+
+#include "foreign/remote_read.h"
 
 #include "foreign/client.h"
 
@@ -13,11 +18,14 @@ namespace vecext::foreign {
 
 struct SerialTable;
 
-/* For each scan. Valid until the transaction ends. */
-const SerialTable *serial_table(Oid table, Oid user);
+/* For each scan. Valid until the transaction ends. `key_column` is empty for none. */
+SerialTable *serial_table(Oid table, Oid user, std::string_view key_column);
 
 /* Each row of the answer has so many fields. */
 void note_answer(const SerialTable *table, const Request &request, int fields, std::string_view answer);
+
+/* For a point that a search has returned. */
+void note_found(SerialTable *table, const StoredVersion &seen);
 
 int serial_scans(); /* of this transaction */
 

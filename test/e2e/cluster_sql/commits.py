@@ -48,9 +48,10 @@ def pair(servers):
         session.connection.close()
 
 
-def open_accounts(server):
+def open_accounts(server, with_vectors=False):
     for bank in BANKS:
-        points = [{"id": point, "vector": {}, "payload": {"n": 0}} for own, point in ACCOUNTS if own == bank]
+        ids = [point for own, point in ACCOUNTS if own == bank]
+        points = [{"id": i, "vector": [i + 1, 0, 0, 0] if with_vectors else {}, "payload": {"n": 0}} for i in ids]
         server.post(f"/collections/{bank}/points/delete?wait=true", {"filter": {}})
         server.put(f"/collections/{bank}/points?wait=true", {"points": points})
 
@@ -227,30 +228,43 @@ def test_only_serializable_refuses_write_skew(pair):
                     pair[1]("COMMIT")
 
 
+READS = ("read", "search", "undone read", "undone search")
+
+
 def serial_steps(draw, own, banks):
     """Reads, and then writes of points that no rival writes, so that nobody waits. A write's value is its name."""
     reads = [(draw.choice(banks), draw.choice((None, draw.sample(range(9), 2)))) for _ in range(draw.randrange(3))]
     written = draw.sample([(bank, point) for bank in banks for point in (own, own + 6)], draw.randrange(1, 3))
     if len(reads) > 1 and draw.random() < 0.5:
         written = []
-    return [("read", *read) for read in reads] + [("write", *account) for account in written]
+    return [(draw.choice(READS), *read) for read in reads] + [("write", *account) for account in written]
 
 
 def run_serial_step(sql, schema, step, value):
     kind, bank, points = step
     if kind == "write":
-        return sql(f"INSERT INTO {schema}.{bank} (id, payload) VALUES ({points}, %s)", Jsonb({"n": value}))
+        row = f"{points}, %s, '[{points + 1},0,0,0]'"
+        return sql(f"INSERT INTO {schema}.{bank} (id, payload, vector) VALUES ({row})", Jsonb({"n": value}))
     where = "id IN ({}, {})".format(*points) if points else "true"
-    return dict(sql(f"SELECT id::text::int, payload['n']::int FROM {schema}.{bank} WHERE {where}"))
+    order = "ORDER BY vector <#> '[1,0,0,0]' LIMIT 9" * kind.endswith("search")
+    if is_undone := kind.startswith("undone"):
+        sql("SAVEPOINT reading")
+    rows = sql(f"SELECT id::text::int, payload['n']::int FROM {schema}.{bank} WHERE {where} {order}")
+    if is_undone:
+        sql("ROLLBACK TO reading")
+    return dict(rows)
 
 
 def explains(order, stored, steps, results):
-    """Whether the transactions would read the same, one after the other."""
+    """Whether the transactions would read the same, one after the other. Of a search, only its points count."""
     state = {bank: dict(points) for bank, points in stored.items()}
     for own in order:
         for (kind, bank, points), result in zip(steps[own], results[own], strict=True):
             if kind == "write":
                 state[bank][points] = own + 1
+            elif kind.endswith("search"):
+                if not result.items() <= state[bank].items():
+                    return False
             elif result != {point: n for point, n in state[bank].items() if not points or point in points}:
                 return False
     return True
@@ -288,7 +302,7 @@ def test_random_serializable_transactions_have_an_order(servers, seeds):
     sessions = [Session(servers[own % len(servers)]) for own in range(3)]
     for seed, turn in itertools.product(seeds, range(15)):
         draw = random.Random(f"{seed} {turn}")
-        open_accounts(servers[0])
+        open_accounts(servers[0], with_vectors=True)
         banks = draw.sample(list(BANKS), draw.randrange(1, 3))
         schemas = [draw.choice(SCHEMAS) for _ in sessions]
         steps = {own: serial_steps(draw, own, banks) for own in range(len(sessions))}
@@ -443,6 +457,21 @@ def test_commits_over_two_servers_are_whole_and_never_wait_for_each_other(node, 
     assert committed > 0
     same([server.get("/collections/twin/points/1")["payload"] for server in sides], [{"n": committed}] * 2)
 
+    # More commits than the node has transactions for. Their collections there come before and after the shared one.
+    names = [f"twin{i}" for i in range(6)]
+    for name in names:
+        Session(node).create(name)
+    import_from(Session(node), "own", node, "secret", ", ".join(names))
+
+    def insert(own):
+        sql = Session(node)
+        for turn in range(5):
+            sql(f"BEGIN; INSERT INTO far.twin (id) VALUES (2); INSERT INTO own.{names[own % 6]} (id) VALUES ({100 * own + turn}); COMMIT")
+
+    with ThreadPoolExecutor(12) as pool:
+        list(pool.map(insert, range(12)))
+    same([Session(node).count(name) for name in names], [10] * 6)
+
 
 @pytest.mark.usefixtures("limited")
 def test_a_key_that_may_only_read_a_collection_hides_no_skew(pair):
@@ -452,6 +481,27 @@ def test_a_key_that_may_only_read_a_collection_hides_no_skew(pair):
     viewer.refuses("40001", "COMMIT")
 
 
+WAYS_TO_READ = (
+    "SELECT id FROM banks.east WHERE id = 1",
+    "SELECT id FROM banks.east WHERE id < 2 AND id > 0 ORDER BY vector <#> '[1,0,0,0]' LIMIT 1",
+    "INSERT INTO banks.east (id) VALUES (1) ON CONFLICT DO NOTHING",
+)
+
+
+def test_every_way_to_read_a_point_counts_in_every_kind_of_transaction(servers, pair):
+    """The rival deletes the point, and reads or writes west. The reader then writes or reads west."""
+    (reader, rival), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    steps = ("TABLE {}.west", ADD.format("{}.west", 1))
+    for read, undo, schema, (first, second) in itertools.product(
+        WAYS_TO_READ, ("", "ROLLBACK TO s"), SCHEMAS, (steps, steps[::-1])
+    ):
+        open_accounts(servers[0], with_vectors=True)
+        reader(f"{begin}; SAVEPOINT s; {read}; {undo}")
+        rival(f"{begin}; {first.format(schema)}; DELETE FROM {schema}.east WHERE id = 1; COMMIT")
+        reader.refuses("40001", f"{second.format('banks')}; COMMIT")
+        reader("ROLLBACK")
+
+
 def test_a_serializable_search_hides_no_skew(pair):
     (viewer, searcher), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
     search = "SELECT id FROM banks.east ORDER BY vector <#> '[1,0,0,0]' LIMIT 1"
@@ -459,6 +509,13 @@ def test_a_serializable_search_hides_no_skew(pair):
     viewer(f"{begin}; TABLE qdrant.west")
     searcher(f"{begin}; {search}; {ADD.format('banks.west', 1)}; COMMIT")
     viewer.refuses("40001", f"{ADD.format('qdrant.east', 1)}; COMMIT")
+
+
+def test_a_commit_does_not_wait_for_its_own_lock_through_a_view(pair):
+    writes = f"{ADD.format('qdrant.east', 1)}; {ADD.format('banks.west', 1)}"
+    for level in LEVELS:
+        pair[0](f"BEGIN ISOLATION LEVEL {level}; SELECT FROM banks.east WHERE id = 1 FOR UPDATE; {writes}; COMMIT")
+    same([pair[1].one(f"SELECT payload FROM qdrant.{bank} WHERE id = 1") for bank in BANKS], [{"n": 3}] * 2)
 
 
 def test_of_two_skewed_commits_at_one_moment_one_succeeds(pair):
