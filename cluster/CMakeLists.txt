@@ -33,6 +33,7 @@ find_package(ZLIB REQUIRED)
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(PQ REQUIRED IMPORTED_TARGET libpq)
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl)
+pkg_check_modules(ISAL REQUIRED IMPORTED_TARGET libisal)
 pkg_check_modules(SNAPSHOT_FORMATS REQUIRED IMPORTED_TARGET liblz4 libcbor pugixml)
 find_package(Protobuf REQUIRED)
 # pkg_check_modules() asks a dozen times, and pkgconf 1.8 needs seconds for each answer about gRPC.
@@ -76,7 +77,7 @@ add_subdirectory(dashboard)
 add_library(sidecar OBJECT)
 target_include_directories(sidecar PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_CURRENT_SOURCE_DIR}/../include)
 target_link_libraries(sidecar PUBLIC vecext_core dashboard_files Threads::Threads simdjson::simdjson spdlog::spdlog yaml-cpp
-	OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB grpc_library PkgConfig::CURL PkgConfig::NGHTTP2 PkgConfig::PQ
+	OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB grpc_library PkgConfig::CURL PkgConfig::ISAL PkgConfig::NGHTTP2 PkgConfig::PQ
 	PkgConfig::PROMETHEUS PkgConfig::SNAPSHOT_FORMATS)
 
 # The files with a suffix in and below some folders, except those that an earlier call has taken.

@@ -1,8 +1,9 @@
 /*
- * compression.cpp: zlib streams, and the headers that choose them.
+ * compression.cpp: ISA-L encodes and zlib decodes. At an equal size, ISA-L is several times as fast as zlib's encoder.
  */
 #include "api/http/compression.h"
 
+#include <isa-l/igzip_lib.h>
 #include <zlib.h>
 
 #include <algorithm>
@@ -16,9 +17,6 @@ namespace vecext::api::http {
 
 namespace {
 
-/* JSON shrinks to a third already at the lowest level, which is what a server that
- * has other things to compute can afford. */
-constexpr int kLevel = 1;
 constexpr int kGzipWindow = 15 + 16;
 constexpr int kZlibWindow = 15;
 constexpr int kRawWindow = -15;
@@ -34,42 +32,48 @@ bool is_forbidden(std::string_view parameters)
 	return quality <= 0;
 }
 
-void set_input(z_stream &stream, std::string_view text)
-{
-	stream.next_in = reinterpret_cast<Bytef *>(const_cast<char *>(text.data()));
-	stream.avail_in = static_cast<uInt>(text.size());
-}
-
 class Deflater {
 public:
-	explicit Deflater(Coding coding)
-	{
-		if (deflateInit2(&stream_, kLevel, Z_DEFLATED, coding == Coding::kGzip ? kGzipWindow : kZlibWindow, 8,
-						 Z_DEFAULT_STRATEGY) != Z_OK)
-			throw std::bad_alloc();
-	}
-	~Deflater() { deflateEnd(&stream_); }
-	Deflater(const Deflater &) = delete;
-	Deflater &operator=(const Deflater &) = delete;
+	enum class Flush : uint8_t { kBlock, kEnd };
 
-	std::string run(std::string_view text, int flush)
+	explicit Deflater(Coding coding) : state_(std::make_unique_for_overwrite<State>())
 	{
-		set_input(stream_, text);
+		isal_zstream &stream = state_->stream;
+		isal_deflate_init(&stream);
+		stream.level = 2;
+		stream.level_buf = state_->tables;
+		stream.level_buf_size = sizeof(state_->tables);
+		stream.gzip_flag = coding == Coding::kGzip ? IGZIP_GZIP : IGZIP_ZLIB;
+	}
+
+	std::string run(std::string_view text, Flush flush)
+	{
+		isal_zstream &stream = state_->stream;
+		stream.next_in = reinterpret_cast<uint8_t *>(const_cast<char *>(text.data()));
+		stream.avail_in = static_cast<uint32_t>(text.size());
+		stream.end_of_stream = flush == Flush::kEnd;
+		stream.flush = flush == Flush::kEnd ? NO_FLUSH : SYNC_FLUSH;
+		const isal_zstate_state last = flush == Flush::kEnd ? ZSTATE_END : ZSTATE_NEW_HDR;
 		std::string out;
-		out.reserve(deflateBound(&stream_, text.size()) + 16); /* with room for a frame; only touched pages count */
+		out.reserve(text.size() + 1024); /* with room for a frame; only touched pages count */
 		std::array<char, 65536> chunk;
 		do {
-			stream_.next_out = reinterpret_cast<Bytef *>(chunk.data());
-			stream_.avail_out = chunk.size();
-			if (deflate(&stream_, flush) == Z_STREAM_ERROR)
-				throw std::runtime_error("zlib: the stream is inconsistent");
-			out.append(chunk.data(), chunk.size() - stream_.avail_out);
-		} while (stream_.avail_out == 0);
+			stream.next_out = reinterpret_cast<uint8_t *>(chunk.data());
+			stream.avail_out = chunk.size();
+			if (isal_deflate(&stream) != COMP_OK)
+				throw std::runtime_error("ISA-L: the stream is inconsistent");
+			out.append(chunk.data(), chunk.size() - stream.avail_out);
+		} while (stream.avail_in > 0 || stream.internal_state.state != last);
 		return out;
 	}
 
 private:
-	z_stream stream_{};
+	struct State {
+		isal_zstream stream;
+		alignas(64) uint8_t tables[ISAL_DEF_LVL2_MEDIUM];
+	};
+
+	std::unique_ptr<State> state_;
 };
 
 class CompressedSource final : public files::Source {
@@ -85,7 +89,7 @@ public:
 			return false;
 		if (!plain_->next(block))
 			plain_.reset();
-		*block = plain_ ? deflater_.run(*block, Z_SYNC_FLUSH) : deflater_.run("", Z_FINISH);
+		*block = plain_ ? deflater_.run(*block, Deflater::Flush::kBlock) : deflater_.run("", Deflater::Flush::kEnd);
 		return true;
 	}
 
@@ -110,7 +114,8 @@ public:
 	/* Appends no more than `kept` bytes. */
 	Inflate run(std::string_view compressed, uint64_t limit, uint64_t kept, std::string &out)
 	{
-		set_input(stream_, compressed);
+		stream_.next_in = reinterpret_cast<Bytef *>(const_cast<char *>(compressed.data()));
+		stream_.avail_in = static_cast<uInt>(compressed.size());
 		std::array<char, 65536> chunk;
 		for (;;) {
 			stream_.next_out = reinterpret_cast<Bytef *>(chunk.data());
@@ -192,7 +197,7 @@ Coding preferred_coding(std::string_view accept_encoding)
 
 std::string compress(std::string_view text, Coding coding)
 {
-	return Deflater(coding).run(text, Z_FINISH);
+	return Deflater(coding).run(text, Deflater::Flush::kEnd);
 }
 
 std::shared_ptr<files::Source> compressed_source(std::shared_ptr<files::Source> plain, Coding coding)

@@ -1,5 +1,5 @@
 /*
- * compression.h: gzip and deflate of message bodies (zlib).
+ * compression.h: gzip and deflate of message bodies.
  */
 #pragma once
 

@@ -122,6 +122,15 @@ bool asks_for(const Request &request, std::string_view path)
 		   request.path.find_first_not_of('/', path.size()) == std::string::npos;
 }
 
+/* Compression costs more than it saves, unless the answer crosses a network. A local proxy names its client. */
+bool is_from_this_machine(const Request &request)
+{
+	constexpr std::string_view kHeadersOfProxies[] = {"forwarded", "via", "x-forwarded-for", "x-real-ip"};
+	const std::string_view address = request.remote;
+	return (address.empty() || address == "::1" || address.starts_with("127.") || address.starts_with("::ffff:127.")) &&
+		   std::ranges::all_of(kHeadersOfProxies, [&](std::string_view name) { return request.header(name).empty(); });
+}
+
 bool has_body(unsigned status)
 {
 	return status >= 200 && status != 204 && status != 304;
@@ -477,7 +486,7 @@ void Session::compress_body(Response &response, const Request &request)
 {
 	append_field(head_, "Vary", "accept-encoding");
 	const Coding coding = preferred_coding(request.header("accept-encoding"));
-	if (coding == Coding::kIdentity || !has_body(response.status))
+	if (coding == Coding::kIdentity || !has_body(response.status) || is_from_this_machine(request))
 		return;
 	if (response.source)
 		response.source = compressed_source(std::move(response.source), coding);

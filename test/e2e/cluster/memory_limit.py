@@ -202,7 +202,8 @@ def test_many_answers_wait_for_each_other(nodes):
 def test_an_answer_in_parts_is_the_same(nodes):
     (node,) = nodes
     one = node.get("/collections/wide/points/0")
-    for text in (scroll(200)(node), gzip.decompress(scroll(200)(node, {"accept-encoding": "gzip"}))):
+    remote = {"accept-encoding": "gzip", "via": "1.1 proxy"}
+    for text in (scroll(200)(node), gzip.decompress(scroll(200)(node, remote))):
         assert json.loads(text)["result"] == {"points": [one | {"id": i} for i in range(200)], "next_page_offset": 200}
     numbers = Method("Points", "Scroll").decode(grpc_scroll(10, b"few")(node)).split("integer_value:")[1:]
     assert [int(each.split()[0]) for each in numbers] == list(range(5000)) * 10

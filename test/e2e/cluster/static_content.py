@@ -74,7 +74,8 @@ def test_a_folder_is_served_is_never_left_and_can_be_replaced(node):
     os.mkfifo(site / "pipe")
     assert any(line.endswith(f"/dashboard serves the folder {site}") for line in restart_with(node, site))
     assert fetch(node, "/dashboard/assets/large.wasm").body == large
-    tap.same(gzip.decompress(fetch(node, "/dashboard/assets/app.js", accept_encoding="gzip").body), b"let a;" * 10_000)
+    packed = fetch(node, "/dashboard/assets/app.js", accept_encoding="gzip", via="1.1 proxy")
+    tap.same(gzip.decompress(packed.body), b"let a;" * 10_000)
     for name in ("../secret", "%2e%2e%2fsecret", "out", "pipe", "dashboard.js"):
         tap.same(fetch(node, f"/dashboard/{name}").status, 404, name)
     site.rename(node.directory / "old")

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <atomic>
 #include <future>
+#include <random>
 #include <set>
 #include <thread>
 
@@ -179,13 +180,25 @@ TEST_F(Http, UnpacksBodies)
 TEST_F(Http, PacksLargeAnswersForWhoCanUnpack)
 {
 	const std::string text(5000, 'y');
-	const std::string packed = exchange(post("Accept-Encoding: br, gzip\r\n", text));
+	const std::string packed = exchange(post("Via: 1.1 proxy\r\nAccept-Encoding: br, gzip\r\n", text));
 	EXPECT_NE(packed.find("Content-Encoding: gzip"), std::string::npos);
 	std::string plain;
 	EXPECT_EQ(decompress(body_of(packed), Coding::kGzip, 1 << 20, plain), Inflate::kDone);
 	EXPECT_EQ(plain, "/p?q=1|" + text);
-	EXPECT_EQ(body_of(exchange(post("Accept-Encoding: gzip;q=0\r\n", text))), "/p?q=1|" + text);
-	EXPECT_EQ(exchange(post("Accept-Encoding: gzip\r\n", "short")).find("Content-Encoding"), std::string::npos);
+	EXPECT_EQ(body_of(exchange(post("Via: 1.1 proxy\r\nAccept-Encoding: gzip;q=0\r\n", text))), "/p?q=1|" + text);
+	EXPECT_EQ(exchange(post("Via: 1.1 proxy\r\nAccept-Encoding: gzip\r\n", "short")).find("Content-Encoding"),
+			  std::string::npos);
+}
+
+TEST_F(Http, PacksNothingThatStaysOnThisMachine)
+{
+	const std::string text(5000, 'y');
+	EXPECT_EQ(body_of(exchange(post("Accept-Encoding: gzip\r\n", text))), "/p?q=1|" + text);
+	for (const std::string name : {"Forwarded", "X-Forwarded-For", "X-Real-IP"})
+		EXPECT_NE(
+			exchange(post(name + ": 192.0.2.1\r\nAccept-Encoding: gzip\r\n", text)).find("Content-Encoding: gzip"),
+			std::string::npos)
+			<< name;
 }
 
 TEST_F(Http, AnswersHeadWithoutABody)
@@ -450,6 +463,41 @@ TEST(Compression, KnowsCodings)
 	EXPECT_EQ(preferred_coding(""), Coding::kIdentity);
 	EXPECT_EQ(coding_of("GZIP"), Coding::kGzip);
 	EXPECT_FALSE(coding_of("br").has_value());
+}
+
+/* Random bytes fill the encoder's output, and an empty block must not end a chunked body. */
+TEST(Compression, PacksTextsAndStreamsOfAnySize)
+{
+	struct Blocks final : files::Source {
+		std::vector<std::string> left;
+		bool next(std::string *block) override
+		{
+			if (left.empty())
+				return false;
+			*block = std::move(left.front());
+			left.erase(left.begin());
+			return true;
+		}
+	};
+	std::mt19937 random(3);
+	for (int turn = 0; turn < 40; turn++) {
+		const Coding coding = turn % 2 == 0 ? Coding::kGzip : Coding::kDeflate;
+		const auto blocks = std::make_shared<Blocks>();
+		std::string text, streamed;
+		for (int i = 0; i < turn % 5; i++) {
+			std::string &block = blocks->left.emplace_back(random() % (1U << random() % 19), '\0');
+			std::ranges::generate(block, [&] { return static_cast<char>(random() % (turn % 3 == 0 ? 256 : 4)); });
+			text += block;
+		}
+		const auto source = compressed_source(blocks, coding);
+		for (std::string block; source->next(&block); streamed += block)
+			ASSERT_FALSE(block.empty()) << turn;
+		for (const std::string &packed : {streamed, compress(text, coding)}) {
+			std::string plain;
+			ASSERT_EQ(decompress(packed, coding, 1 << 24, plain), Inflate::kDone) << turn;
+			ASSERT_TRUE(plain == text) << turn;
+		}
+	}
 }
 
 TEST(Compression, RefusesCutStreams)
