@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <thread>
+#include <utility>
 
 #include "base/scheduling/lanes.h"
 #include "postgres/disk_room.h"
@@ -99,14 +100,13 @@ scheduling::Permit Pool::search_permit(Deadline deadline) const
 
 Extension Pool::extension()
 {
-	{
-		const std::lock_guard lock(mutex_);
-		if (extension_.types.point_id)
-			return extension_;
-	}
+	if (const Extension *known = extension_)
+		return *known;
 	const Extension found = run(kNoDeadline, [](Connection &connection) { return connection.extension(); });
 	const std::lock_guard lock(mutex_);
-	return extension_ = found;
+	if (found.types.point_id && !extension_)
+		extension_ = &extensions_.emplace_front(found);
+	return found;
 }
 
 void Pool::drop_idle()
@@ -115,7 +115,7 @@ void Pool::drop_idle()
 		updates_->drop_idle();
 	const std::lock_guard lock(mutex_);
 	close_idle();
-	extension_ = {};
+	extension_ = nullptr;
 }
 
 void Pool::close_idle()
@@ -200,11 +200,9 @@ Pool::Taken Pool::acquire(Deadline deadline, Deadline give_up)
 	refuse_at_end();
 	Taken taken;
 	const tracing::Wait wait("connection");
-	{
-		std::unique_lock lock(mutex_);
-		wait_for_place(lock, deadline, &taken);
-		taken.member = take_idle(taken.seat);
-	}
+	std::unique_lock lock(mutex_);
+	wait_for_place(lock, deadline, &taken);
+	const bool is_brought = take_idle(lock, &taken);
 	if (!taken.member.connection) {
 		try {
 			taken.member = connect(give_up);
@@ -213,12 +211,10 @@ Pool::Taken Pool::acquire(Deadline deadline, Deadline give_up)
 			throw;
 		}
 	}
-	if (taken.seat)
-		sit(&taken);
-	else if (taken.member.core)
+	if (taken.seat && (is_brought || bring(&taken)))
+		taken.stood = seats_.sit(*taken.seat);
+	else if (std::exchange(taken.member.core, std::nullopt))
 		seats_.set_free(taken.member.backend);
-	if (!taken.seat)
-		taken.member.core = std::nullopt;
 	if (niceness_ > 0)
 		lower_priorities();
 	if (scheduling::AddsRows::holds())
@@ -226,23 +222,15 @@ Pool::Taken Pool::acquire(Deadline deadline, Deadline give_up)
 	return taken;
 }
 
-/* Unless another has taken the seat over meanwhile, since to connect takes a while, or
- * the backend cannot be moved: a thread alone would only lose its choice of cores. */
-void Pool::sit(Taken *taken)
+/* False if another has taken the seat over meanwhile, since to connect takes a while, or if the backend cannot be
+ * moved. A thread that sat alone would only lose its choice of cores. */
+bool Pool::bring(Taken *taken)
 {
-	Member &member = taken->member;
-	const int core = seats_.core_of(*taken->seat);
-	{
-		const std::lock_guard lock(mutex_);
-		if (!seats_.bring(*taken->seat, member.backend, member.core == core)) {
-			if (member.core)
-				seats_.set_free(member.backend);
-			member.core = std::nullopt;
-			return;
-		}
-	}
-	member.core = core;
-	taken->stood = seats_.sit(*taken->seat);
+	const std::lock_guard lock(mutex_);
+	if (!seats_.bring(*taken->seat, taken->member.backend, false))
+		return false;
+	taken->member.core = seats_.core_of(*taken->seat);
+	return true;
 }
 
 void Pool::lower_priorities()
@@ -312,22 +300,26 @@ bool Pool::take_place(std::optional<scheduling::Seats::Seat> *seat)
 	return true;
 }
 
-/* None when a new connection is to be made. */
-Pool::Member Pool::take_idle(const std::optional<scheduling::Seats::Seat> &seat)
+/* Takes none if a new connection is to be made. It releases the lock, because the test of a connection is a system
+ * call. True if the backend keeps to the seat's core already. */
+bool Pool::take_idle(std::unique_lock<std::mutex> &lock, Taken *taken)
 {
-	while (!idle_.empty()) {
-		const auto nearest = nearest_idle(seat);
-		if (nearest == idle_.end())
-			break;
+	for (auto nearest = nearest_idle(taken->seat); nearest != idle_.end(); nearest = nearest_idle(taken->seat)) {
 		std::swap(*nearest, idle_.back());
 		Member member = std::move(idle_.back());
 		idle_.pop_back();
-		const bool surely = seats_.size() > 0 && Clock::now() - member.used < kSurelyOpen;
-		if (surely || member.connection->is_usable())
-			return member;
+		const bool is_brought = taken->seat && member.core == seats_.core_of(*taken->seat) &&
+								seats_.bring(*taken->seat, member.backend, true);
+		lock.unlock();
+		if ((seats_.size() > 0 && Clock::now() - member.used < kSurelyOpen) || member.connection->is_usable()) {
+			taken->member = std::move(member);
+			return is_brought;
+		}
+		lock.lock();
 		forget(member.backend);
 	}
-	return {};
+	lock.unlock();
+	return false;
 }
 
 /* The one that the calling thread used last, or whose backend keeps to the seat's core;
@@ -338,7 +330,8 @@ std::vector<Pool::Member>::iterator Pool::nearest_idle(const std::optional<sched
 		return seat ? member.core == seats_.core_of(*seat) : member.connection.get() == last_used;
 	};
 	const auto found = std::find_if(idle_.begin(), idle_.end(), is_near);
-	if (found != idle_.end() || (seat && taken_ + idle_.size() <= std::min(seats_.size(), settings_.size)))
+	if (found != idle_.end() || idle_.empty() ||
+		(seat && taken_ + idle_.size() <= std::min(seats_.size(), settings_.size)))
 		return found;
 	/* Taking the backend of another core would move it back and forth, while this one stays unused. */
 	const auto unseated = std::find_if(idle_.rbegin(), idle_.rend(), [](const Member &member) { return !member.core; });

@@ -18,6 +18,7 @@
 #include <sys/types.h>
 
 #include <atomic>
+#include <forward_list>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -165,11 +166,11 @@ private:
 	bool offers_spare() const;
 	bool keeps(const Taken &taken) const;
 	bool take_place(std::optional<scheduling::Seats::Seat> *seat);
-	Member take_idle(const std::optional<scheduling::Seats::Seat> &seat);
+	bool take_idle(std::unique_lock<std::mutex> &lock, Taken *taken);
 	std::vector<Member>::iterator nearest_idle(const std::optional<scheduling::Seats::Seat> &seat);
 	Member connect(Deadline give_up);
 	std::unique_ptr<Connection> checked_connection(Deadline give_up, const std::atomic<bool> *ending);
-	void sit(Taken *taken);
+	bool bring(Taken *taken);
 	void lower_priorities();
 	void forget(pid_t backend);
 	void give_back(Taken taken);
@@ -192,8 +193,9 @@ private:
 	std::chrono::steady_clock::time_point last_progress_;
 	std::function<void(Connection &)> check_; /* of check_sessions() */
 	std::atomic<bool> ending_{false};
-	std::vector<pid_t> to_lower_; /* backends that do not have niceness_ yet */
-	Extension extension_;
+	std::vector<pid_t> to_lower_;             /* backends that do not have niceness_ yet */
+	std::forward_list<Extension> extensions_; /* a reader without the lock may still copy an old one */
+	std::atomic<const Extension *> extension_ = nullptr;
 	scheduling::PeriodicTask releaser_; /* only behind a pooler; last, because it uses the others */
 };
 

@@ -4,6 +4,7 @@
 #include "telemetry/request_statistics.h"
 
 #include <algorithm>
+#include <atomic>
 
 namespace vecext::telemetry {
 
@@ -61,13 +62,11 @@ bool lists(const std::array<std::string_view, N> &list, std::string_view prefix,
 	return name.starts_with(prefix) && std::binary_search(list.begin(), list.end(), name.substr(prefix.size()));
 }
 
-RequestKinds of_api(const RequestKinds &kinds, Api api)
+void add_of_api(const RequestKinds &kinds, Api api, RequestKinds *sum)
 {
-	RequestKinds own;
 	for (const auto &[kind, durations] : kinds)
 		if (kind.api() == api)
-			own.emplace_hint(own.end(), kind, durations);
-	return own;
+			(*sum)[kind].add(durations);
 }
 
 } /* namespace */
@@ -83,40 +82,74 @@ void Durations::add(double seconds)
 	last = std::chrono::system_clock::now();
 }
 
+void Durations::add(const Durations &others)
+{
+	least = count == 0 ? others.least : std::min(least, others.least);
+	most = std::max(most, others.most);
+	total += others.total;
+	count += others.count;
+	std::ranges::transform(buckets, others.buckets, buckets.begin(), std::plus());
+	last = std::max(last, others.last);
+}
+
 void RequestStatistics::record(const RequestKind &kind, std::string_view collection,
 							   std::chrono::steady_clock::duration duration)
 {
+	static std::atomic<size_t> threads = 0;
+	thread_local const size_t number = threads++;
+	Stripe &stripe = stripes_[number % stripes_.size()];
 	const double seconds = std::chrono::duration<double>(duration).count();
-	const std::lock_guard lock(mutex_);
-	kinds_[kind].add(seconds);
+	const std::lock_guard lock(stripe.mutex);
+	stripe.kinds[kind].add(seconds);
 	if (collection.empty() || !is_success(kind) || !is_reported(kind.endpoint))
 		return;
-	auto known = by_collection_.find(collection);
-	if (known == by_collection_.end() && by_collection_.size() < kMaxCountedCollections)
-		known = by_collection_.emplace(collection, RequestKinds()).first;
-	if (known != by_collection_.end())
+	auto known = stripe.by_collection.find(collection);
+	if (known == stripe.by_collection.end() && admit(collection))
+		known = stripe.by_collection.emplace(collection, RequestKinds()).first;
+	if (known != stripe.by_collection.end())
 		known->second[kind].add(seconds);
 }
 
+bool RequestStatistics::admit(std::string_view collection)
+{
+	const std::lock_guard lock(names_mutex_);
+	if (names_.size() < kMaxCountedCollections)
+		names_.emplace(collection);
+	return names_.contains(collection);
+}
+
+/* The name goes first, so that no stripe is left with a collection that is not among the names. */
 void RequestStatistics::forget(std::string_view collection)
 {
-	const std::lock_guard lock(mutex_);
-	if (const auto known = by_collection_.find(collection); known != by_collection_.end())
-		by_collection_.erase(known);
+	const std::string name(collection);
+	{
+		const std::lock_guard lock(names_mutex_);
+		names_.erase(name);
+	}
+	for (Stripe &stripe : stripes_) {
+		const std::lock_guard lock(stripe.mutex);
+		stripe.by_collection.erase(name);
+	}
 }
 
 RequestKinds RequestStatistics::snapshot(Api api) const
 {
-	const std::lock_guard lock(mutex_);
-	return of_api(kinds_, api);
+	RequestKinds sum;
+	for (const Stripe &stripe : stripes_) {
+		const std::lock_guard lock(stripe.mutex);
+		add_of_api(stripe.kinds, api, &sum);
+	}
+	return sum;
 }
 
 std::map<std::string, RequestKinds, std::less<>> RequestStatistics::by_collection(Api api) const
 {
-	const std::lock_guard lock(mutex_);
 	std::map<std::string, RequestKinds, std::less<>> all;
-	for (const auto &[collection, kinds] : by_collection_)
-		all.emplace_hint(all.end(), collection, of_api(kinds, api));
+	for (const Stripe &stripe : stripes_) {
+		const std::lock_guard lock(stripe.mutex);
+		for (const auto &[collection, kinds] : stripe.by_collection)
+			add_of_api(kinds, api, &all[collection]);
+	}
 	return all;
 }
 

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -25,6 +26,7 @@ struct Durations {
 	std::chrono::system_clock::time_point last;
 
 	void add(double seconds);
+	void add(const Durations &others);
 };
 
 enum class Api : uint8_t { kRest, kGrpc };
@@ -62,9 +64,18 @@ public:
 	std::map<std::string, RequestKinds, std::less<>> by_collection(Api api) const;
 
 private:
-	mutable std::mutex mutex_;
-	RequestKinds kinds_;
-	std::map<std::string, RequestKinds, std::less<>> by_collection_;
+	/* Each thread records in one stripe, so requests seldom share a lock. Reports add them up. */
+	struct alignas(64) Stripe {
+		mutable std::mutex mutex;
+		RequestKinds kinds;
+		std::map<std::string, RequestKinds, std::less<>> by_collection;
+	};
+
+	bool admit(std::string_view collection);
+
+	std::array<Stripe, 16> stripes_;
+	std::mutex names_mutex_;                   /* after a stripe's */
+	std::set<std::string, std::less<>> names_; /* of the collections that are told apart */
 };
 
 /* Whether /metrics shows the endpoint; it keeps to those that matter. */

@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <thread>
 
 #include "api/common/cluster_answers.h"
 #include "logging/log.h"
@@ -74,6 +75,27 @@ TEST(RequestStatistics, TellsCollectionsApartBySuccesses)
 	statistics.forget("a");
 	statistics.forget("never seen");
 	EXPECT_EQ(statistics.by_collection(Api::kRest).count("a"), 0u);
+}
+
+TEST(RequestStatistics, AddsUpAllThreadsWithinOneLimitOfCollections)
+{
+	RequestStatistics statistics;
+	const RequestKind ok{"POST", "/collections/{collection_name}/points", 200};
+	{
+		std::vector<std::jthread> threads(20);
+		for (size_t i = 0; i < threads.size(); i++)
+			threads[i] = std::jthread([&, i] {
+				for (size_t n = 0; n < 100; n++)
+					statistics.record(ok, n == 0 ? "all" : std::to_string(100 * i + n), milliseconds(1 + i));
+			});
+	}
+	EXPECT_EQ(statistics.snapshot(Api::kRest).at(ok).count, 2000u);
+	const auto collections = statistics.by_collection(Api::kRest);
+	EXPECT_EQ(collections.size(), kMaxCountedCollections);
+	const Durations &all = collections.at("all").at(ok);
+	EXPECT_EQ(all.count, 20u);
+	EXPECT_DOUBLE_EQ(all.least, 0.001);
+	EXPECT_DOUBLE_EQ(all.most, 0.02);
 }
 
 TEST(RequestStatistics, TellsTheApisApart)
