@@ -84,7 +84,7 @@ struct VectorSearch {
 	uint64_t limit = 0, offset = 0;
 	uint64_t ef = 0;
 	model::RecallAim aim;
-	uint64_t ef_with_target = 0; /* replaces ef if there is a target, unless the peer or its extension is too old */
+	uint64_t ef_with_aim = 0;    /* unless 0, it replaces ef where the peer and its extension can aim at a recall */
 	std::optional<bool> rescore; /* of an index's codes */
 	std::optional<double> oversampling; /* of the same */
 	bool exact = false;

@@ -10,6 +10,7 @@
 #include "collection/query/filters.h"
 #include "collection/query/sparse_cut.h"
 #include "model/error.h"
+#include "shard/sql/search_settings.h"
 #include "shard/sql/vector_sql.h"
 
 namespace vecext::collection::queries {
@@ -61,7 +62,7 @@ uint64_t ef_of(const model::SearchParams &params, const shard::VectorColumn &vec
 	return std::max(params.hnsw_ef.value_or(vector.hnsw.ef_construct), sought);
 }
 
-/* Without hnsw_ef, the default aim can only raise the usual ef, but a target can also lower it. */
+/* An index that aims at a recall can begin below the usual ef. Its curve does not cover searches by examples. */
 void choose_effort(const model::SearchParams &params, const shard::ShardSchema &schema,
 				   const shard::VectorColumn &vector, uint64_t sought, shard::VectorSearch *search)
 {
@@ -70,7 +71,9 @@ void choose_effort(const model::SearchParams &params, const shard::ShardSchema &
 	search->ef = ef_of(params, vector, sought);
 	search->aim = {params.target_recall.value_or(0), !params.hnsw_ef && schema.may_raise_ef};
 	if (params.target_recall)
-		search->ef_with_target = std::max(params.hnsw_ef.value_or(least_with_target), sought);
+		search->ef_with_aim = std::max(params.hnsw_ef.value_or(least_with_target), sought);
+	else if (search->aim.raises_ef && std::holds_alternative<model::Vector>(search->scorer))
+		search->ef_with_aim = std::max(shard::ef_with_default_aim(vector), sought);
 }
 
 std::vector<model::PointId> ids_of(const std::vector<ScoredList> &lists)

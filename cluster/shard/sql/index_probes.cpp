@@ -123,6 +123,7 @@ postgres::Statement prepare_recall_stats(const std::string &columns, const std::
 	VectorSearch search;
 	search.ef = std::max<uint64_t>(vector.hnsw.ef_construct, 10);
 	search.aim.raises_ef = schema.may_raise_ef;
+	search.ef_with_aim = schema.may_raise_ef ? std::max<uint64_t>(ef_with_default_aim(vector), 10) : 0;
 	apply_search_settings(vector, search, connection);
 	postgres::Statement probe{
 		postgres::Parameters(connection->types()),

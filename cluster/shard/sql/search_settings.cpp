@@ -38,8 +38,18 @@ void set_candidates(const VectorSearch &search, postgres::Connection *connection
 
 uint64_t least_ef(const VectorSearch &search, const postgres::Extension &extension)
 {
-	const bool has_target = extension.aims_at_recall && search.aim.target > 0;
-	return std::clamp(has_target ? search.ef_with_target : search.ef, kMinEf, kMaxEf);
+	return std::clamp(extension.aims_at_recall && search.ef_with_aim > 0 ? search.ef_with_aim : search.ef, kMinEf,
+					  kMaxEf);
+}
+
+/* Qdrant's default ef_construct gives the default of hnsw.ef_search. Lists have no curve that could raise it. */
+uint64_t ef_with_default_aim(const VectorColumn &vector)
+{
+	constexpr uint64_t kUsualEfConstruct = 100, kUsualEfSearch = 40;
+	const uint64_t ef = vector.hnsw.ef_construct;
+	return vector.params.has_lists
+			   ? ef
+			   : std::max(std::min(ef, kUsualEfSearch), std::min(ef, 10 * kMaxEf) * kUsualEfSearch / kUsualEfConstruct);
 }
 
 /* Qdrant's default ef gives the default of the setting. */

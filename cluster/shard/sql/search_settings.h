@@ -26,6 +26,9 @@ double effort_of_lists(uint64_t ef, const model::RecallAim &aim);
 /* The hnsw.ef_search of a search. The index may raise it to reach the aim. */
 uint64_t least_ef(const VectorSearch &search, const postgres::Extension &extension);
 
+/* The least ef of a search for the nearest points that names neither an ef nor a target. */
+uint64_t ef_with_default_aim(const VectorColumn &vector);
+
 /* Whether these settings make the vector's index answer an exact search. */
 bool is_exact_in_index(const VectorColumn &vector, const VectorSearch &search, const postgres::Extension &extension);
 

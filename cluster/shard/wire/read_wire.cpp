@@ -185,7 +185,7 @@ void encode_details(const VectorSearch &search, pb::Read *read)
 	std::visit(ScorerEncoder{message->mutable_scorer()}, search.scorer);
 	message->set_ef(search.ef);
 	encode_aim(search.aim, read);
-	message->set_ef_with_target(search.ef_with_target);
+	message->set_ef_with_target(search.ef_with_aim);
 	if (search.rescore)
 		message->set_rescore(*search.rescore);
 	if (search.oversampling)
@@ -201,7 +201,7 @@ void decode_details(const pb::Read &read, VectorSearch *search)
 	search->scorer = decode_scorer(message.scorer());
 	search->ef = message.ef();
 	search->aim = decode_aim(read);
-	search->ef_with_target = message.ef_with_target();
+	search->ef_with_aim = message.ef_with_target();
 	if (message.has_rescore())
 		search->rescore = message.rescore();
 	if (message.has_oversampling())

@@ -183,7 +183,7 @@ def test_a_measured_index_shows_its_curve_and_reaches_a_target(node):
     tap.same({point["limit"] for point in shown["curve"]}, {1, 10, 100})
     assert shown["hnsw_ef"] > 10 and shown["expected_recall"] > 0.9, shown
     expect_targets_to_hold(node, "c")
-    for params, least_ef in (({}, 100), ({"target_recall": 0.9}, 10)):
+    for params, least_ef in (({}, 40), ({"hnsw_ef": 100}, 100), ({"target_recall": 0.9}, 10)):
         trace = node.post("/collections/mixed/inspect/query", {"query": [1] * 8, "using": "image", "params": params})
         tap.same(re.findall(r"'vecext.hnsw_ef': (\d+)", str(trace)), [str(least_ef)])
 
