@@ -204,6 +204,22 @@ TEST(FloatToken, ReadsRandomTextsAsStrtofDoes)
 	}
 }
 
+/* Numbers in the middle of a list take another way than those at its end. Half of these lie near a tie. */
+TEST(FloatToken, ReadsFractionsAsStrtofDoes)
+{
+	static constexpr const char *kEnds[] = {",", "]", " ,", "e-3,", "E,", "x", ".5,", "\xb5,", "/", ":"};
+	std::mt19937 random(11);
+	for (int i = 0; i < 200'000 && !HasFatalFailure(); i++) {
+		const float near =
+			std::ldexp(std::uniform_real_distribution<float>(-1, 1)(random), 4 - static_cast<int>(random() % 40));
+		const double value = i % 2 == 0 ? near : (double{near} + std::nextafter(near, HUGE_VALF)) / 2;
+		char text[80];
+		snprintf(text, sizeof text, "%#.*f%s%s", static_cast<int>(random() % 28), value,
+				 kEnds[random() % std::size(kEnds)], "0123456789,0.1234567890123" + random() % 12);
+		expect_as_strtof(text);
+	}
+}
+
 TEST(FloatToken, ReadsPrintedFloatsBack)
 {
 	std::mt19937 random(7);

@@ -1,16 +1,19 @@
 /*
- * float_token.cpp: std::from_chars for ordinary decimal numbers, which is several
- * times faster than strtof, and strtof or strtod for what from_chars does not read: a plus
- * sign, hexadecimal, words, and numbers outside the type's range.
+ * float_token.cpp: three ways to read a number, the fastest first. The elements of embeddings, such as -0.0421, are read
+ * eight digits at a time. std::from_chars reads other decimal numbers. strtof or strtod read the rest: a plus sign,
+ * hexadecimal, words, and numbers outside the type's range.
  */
 #include "core/text/float_token.h"
 
 #include <algorithm>
+#include <bit>
 #include <cerrno>
 #include <charconv>
 #include <clocale>
 #include <cmath>
+#include <cstdint>
 #include <cstdlib>
+#include <cstring>
 #include <limits>
 #include <string>
 #include <system_error>
@@ -57,10 +60,61 @@ bool is_hexadecimal_prefix(const char *end) noexcept
 	return *end == 'x' || *end == 'X';
 }
 
+/* The digits with which eight bytes of text begin. */
+struct DigitRun {
+	static constexpr uint64_t kOnes = 0x0101010101010101;
+
+	uint64_t digits; /* one in each byte; 0 from the run's end on */
+	int length;
+
+	explicit DigitRun(const char *at) noexcept
+	{
+		std::memcpy(&digits, at, sizeof digits);
+		digits ^= '0' * kOnes;
+		const uint64_t others = ((digits + (0x80 - 10) * kOnes) | digits) & 0x80 * kOnes;
+		length = std::countr_zero(others) / 8;
+		digits &= ((others & -others) >> 7) - 1;
+	}
+
+	/* Lemire, "Number Parsing at a Gigabyte per Second", 2021: neighbours are joined in three steps. */
+	uint64_t as_eight_digits() const noexcept
+	{
+		const uint64_t pairs = (digits * 10 + (digits >> 8)) & 0x00ff00ff00ff00ff;
+		const uint64_t fours = (pairs * 100 + (pairs >> 16)) & 0x0000ffff0000ffff;
+		return (fours * 10000 + (fours >> 32)) & 0xffffffff;
+	}
+};
+
+/* Reads one digit, a point and fewer than 24 digits, without a branch on their number. The first 16 give an interval.
+ * If both its ends round to the same float, so does the number. False for all else, and near the text's end. */
+bool read_fraction(const char *at, const char *limit, FloatToken &token) noexcept
+{
+	constexpr ptrdiff_t kMostBytes = 3 + 24;
+	constexpr double kUnit = 1e-16, kRounding = 0x1p-50;
+	if (std::endian::native != std::endian::little || limit - at < kMostBytes)
+		return false;
+	const bool is_negative = *at == '-';
+	at += is_negative ? 1 : 0;
+	const uint64_t whole = static_cast<unsigned char>(at[0] - '0');
+	if (whole > 9 || at[1] != '.')
+		return false;
+	const DigitRun first(at + 2), second(at + 10), third(at + 18);
+	const int has_second = first.length / 8, has_third = has_second * (second.length / 8);
+	const char *end = at + 2 + first.length + has_second * second.length + has_third * third.length;
+	const auto units = static_cast<int64_t>((whole * 100'000'000 + first.as_eight_digits()) * 100'000'000 +
+											static_cast<uint64_t>(has_second) * second.as_eight_digits());
+	const auto least = static_cast<float>(static_cast<double>(units) * (kUnit * (1 - kRounding)));
+	const auto most = static_cast<float>(static_cast<double>(units + 1) * (kUnit * (1 + kRounding)));
+	token = {std::bit_cast<float>(std::bit_cast<uint32_t>(least) | uint32_t{is_negative} << 31), end, false, false};
+	return least == most && has_third * third.length < 8 && (*end | 0x20) != 'e';
+}
+
 } /* namespace */
 
 FloatToken read_float(const char *at, const char *limit) noexcept
 {
+	if (FloatToken token = {}; read_fraction(at, limit, token))
+		return token;
 	float value = 0;
 	const auto [end, error] = read_ordinary(at, limit, value);
 	if (error != std::errc() || !std::isfinite(value) || is_hexadecimal_prefix(end))
