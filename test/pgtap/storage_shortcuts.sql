@@ -46,6 +46,13 @@ SELECT both_ways(query, 'tuples_returned', toast_index('long'), 'fast = 0 AND pl
 	'SELECT vector_norm(v) FROM long',
 	'SELECT id FROM long ORDER BY v <-> point_at(0, 600) LIMIT 10']) query;
 
+-- A session's copy of the root of TOAST's index follows the splits of its leaves.
+CREATE FUNCTION added_and_read(first int) RETURNS bigint LANGUAGE sql AS $$
+	INSERT INTO long SELECT i, NULL, point_at(i, 600) FROM generate_series(first, first + 199) i;
+	SELECT (run(true, 'SELECT vector_norm(v) FROM long', 'tuples_returned', toast_index('long'))).rise;
+$$;
+SELECT is(added_and_read(first), 0::bigint, 'new leaves are found') FROM generate_series(1000, 1400, 200) first;
+
 CREATE TABLE item (id int PRIMARY KEY, payload jsonb, v vector(96)) WITH (fillfactor = 80);
 CREATE INDEX item_n ON item USING gin (payload payload_integer_ops (path = 'n'));
 INSERT INTO item SELECT i, jsonb_build_object('n', nullif(i % 40, 0)), point_at(i, 96) FROM generate_series(1, 800) i;

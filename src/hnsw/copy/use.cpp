@@ -68,11 +68,16 @@ bool is_copy_due(CopyEntry &entry, uint64 rows, uint64 records)
 	return entry.keep || entry.state != CopyState::kAbsent || rows >= kRowsOfLargeIndex || read >= kReadsPerRow * rows;
 }
 
-/* Pages are slow to search while the pass to a new centre is unfinished, and a cancelled VACUUM leaves no job for it. */
-void ask_to_finish_recentring(Relation index)
+/* Searches are slow beside the backlog of a load, whose merge waits (write/pace.h). So they are while the pass to a new
+ * centre is unfinished, and a cancelled VACUUM leaves no job for that. Indexes may share a place. */
+void ask_for_overdue_work(Relation index, const MetaPage &meta, uint64 pending)
 {
-	static uint32 asked_at;
-	if (const uint32 now = now_in_seconds(); std::exchange(asked_at, now) != now)
+	static uint32 asked_at[127];
+	if (meta.recentre.next_block == 0 && (options_of(index).pending_limit != kPendingLimitAuto ||
+										  std::cmp_less(pending, option_pending_limit(index, true))))
+		return;
+	if (const uint32 now = now_in_seconds();
+		std::exchange(asked_at[RelationGetRelid(index) % lengthof(asked_at)], now) != now)
 		pages::ask_for_merge(index);
 }
 
@@ -153,8 +158,7 @@ OpenCopy open_ready_copy(Relation index, const IndexHandle &handle)
 
 void count_search(Relation index, const MetaPage &meta, GraphWay way, uint64 records, uint64 pending)
 {
-	if (meta.recentre.next_block != 0)
-		ask_to_finish_recentring(index);
+	ask_for_overdue_work(index, meta, pending);
 	if (way == GraphWay::kOtherIndex)
 		return;
 	const bool keep = option_copy(index) == CopyOption::kKeep;

@@ -4,30 +4,13 @@
 #include "hnsw/pages/seen_pages.h"
 
 #include "pg/storage/recent_buffers.h"
-#include "pg/storage/shortcuts.h"
 
 namespace vecext::hnsw {
 
 namespace {
 
-struct SeenPage {
-	Buffer buffer;
-	BlockNumber block;
-	XLogRecPtr lsn;
-	uint32 uses;
-
-	/* Only pins keep a page from being evicted, so it is read the usual way now and then. */
-	bool is_unchanged(Relation index)
-	{
-		constexpr uint32 kMostUses = 256;
-		return lsn != InvalidXLogRecPtr && pg::storage_shortcuts && uses++ < kMostUses &&
-			   pg::holds_page(buffer, index, block) && PageGetLSN(BufferGetPage(buffer)) == lsn &&
-			   pg::holds_page(buffer, index, block);
-	}
-};
-
 struct SeenIndex {
-	SeenPage metapage, empty_tail;
+	pg::SeenPage metapage, empty_tail;
 	uint64 empty_from; /* the number that the first row of that tail will get */
 	MetaPage meta;
 };
@@ -39,26 +22,19 @@ SeenIndex &seen_of(Relation index)
 	return indexes[RelationGetRelid(index) % lengthof(indexes)];
 }
 
-SeenPage see_page(Relation index, Buffer buffer)
-{
-	if (!RelationNeedsWAL(index))
-		return {};
-	return {buffer, BufferGetBlockNumber(buffer), BufferGetLSNAtomic(buffer), 0};
-}
-
 } /* namespace */
 
 void remember_meta(Relation index, Buffer buffer)
 {
 	SeenIndex &seen = seen_of(index);
-	seen.metapage = see_page(index, buffer);
+	seen.metapage = pg::see_page(index, buffer);
 	memcpy(&seen.meta, meta_page(BufferGetPage(buffer)), sizeof(MetaPage));
 }
 
 void remember_empty_tail(Relation index, Buffer buffer)
 {
 	SeenIndex &seen = seen_of(index);
-	seen.empty_tail = see_page(index, buffer);
+	seen.empty_tail = pg::see_page(index, buffer);
 	seen.empty_from = pending_header(BufferGetPage(buffer))->first_number;
 }
 
@@ -74,7 +50,7 @@ const MetaPage *unchanged_meta(Relation index)
 
 bool has_meta_lsn(Relation index, XLogRecPtr lsn)
 {
-	SeenPage &page = seen_of(index).metapage;
+	pg::SeenPage &page = seen_of(index).metapage;
 	return page.lsn == lsn && page.is_unchanged(index);
 }
 

@@ -11,6 +11,7 @@
 #include "hnsw/search/far_query.h"
 #include "hnsw/search/query_arena.h"
 #include "hnsw/search/result_pages.h"
+#include "pg/read_ahead.h"
 
 namespace vecext::hnsw {
 
@@ -205,7 +206,8 @@ GraphWay CopyWalk::settle(const SharedCopy &copy, uint32 ef)
 bool CopyWalk::collect_nearest()
 {
 	constexpr uint64 kLeastPerRank = 4;
-	set_horizon();
+	horizon_ = is_last_ ? kNoRange : bound_at_rank(rank_);
+	results_reach_ = reach_of_results();
 	const std::span<packed::Measured> rest = walk_.measured().subspan(collected_);
 	const auto beyond = std::ranges::partition(rest, [&](const packed::Measured &node) {
 		return node.bounds.least <= horizon_ && (is_last_ || packed::is_needed_twin(node.twins, rank_));
@@ -239,17 +241,26 @@ void CopyWalk::note_waiting_twins()
 }
 
 /* A distance that `rank` nodes do not exceed. */
-void CopyWalk::set_horizon()
+float CopyWalk::bound_at_rank(uint32 rank)
 {
-	horizon_ = kNoRange;
-	if (is_last_)
-		return;
 	const std::span<const packed::Measured> all = walk_.measured();
 	auto *bounds = static_cast<float *>(palloc_extended(all.size() * sizeof(float), MCXT_ALLOC_HUGE));
 	std::ranges::transform(all, bounds, [](const packed::Measured &node) { return node.bounds.most; });
-	std::nth_element(bounds, bounds + rank_ - 1, bounds + all.size());
-	horizon_ = bounds[rank_ - 1];
+	std::nth_element(bounds, bounds + rank - 1, bounds + all.size());
+	const float bound = bounds[rank - 1];
 	pfree(bounds);
+	return bound;
+}
+
+/* How far the rows lie whose distances the statement will take from the table anyway. A walk goes to a least rank,
+ * even if fewer rows are wanted. */
+float CopyWalk::reach_of_results()
+{
+	const ScanRequest &wants = search_->progress.wants;
+	if (is_last_ || search_->found.rows.size() >= wants.k || !returns_table_distances(search_))
+		return -kNoRange;
+	const uint32 wanted = std::max(wants.k, wants.expected_rank);
+	return std::min(rank_ == kLeastRank && wanted < rank_ ? bound_at_rank(wanted) : horizon_, wants.range);
 }
 
 /* Tests the nodes that have one row. Returns a bit for each that fails, so that its page need not be read. */
@@ -279,6 +290,60 @@ uint32 CopyWalk::apply_filter(std::span<const packed::Measured> nodes, uint32 *p
 	return failed;
 }
 
+/* Adds likely results without their pages in the index, and returns a bit for each. The table gives the distance and
+ * the visibility, so a stale record cannot give a wrong row. Only the pages know which rows are marked as dead, so they
+ * are read from the first invisible row on. */
+uint32 CopyWalk::measure_results(std::span<packed::Measured> nodes, uint32 failed, uint32 passed)
+{
+	candidates::Table &table = *search_->table;
+	ItemPointerData tids[kTogether];
+	uint32 places[kTogether], count = 0, added = 0;
+	for (uint32 i = 0; i < nodes.size() && !has_met_invisible_; i++)
+		if ((failed >> i & 1) == 0 && nodes[i].row_count == 1 && nodes[i].bounds.least <= results_reach_) {
+			tids[count] = tid_of(nodes[i].row);
+			places[count++] = i;
+		}
+	if (static pg::RecentReads reads; count > 1 && reads.any())
+		table.prefetch_values({tids, count});
+	table.prefetch_rows({tids, count});
+	for (uint32 i = 0; i < count && !has_met_invisible_; i++) {
+		const uint32 place = places[i];
+		const auto verdict = (passed >> place & 1) != 0 ? candidates::Verdict::kPasses : table.test(tids[i], false);
+		if (verdict == candidates::Verdict::kRejected)
+			rejected_ += nodes_.insert(nodes[place].node) ? 1 : 0;
+		else if (verdict != candidates::Verdict::kPasses)
+			has_met_invisible_ = true;
+		else
+			added |= uint32{add_result(nodes[place])} << place;
+	}
+	return added;
+}
+
+/* The row has passed. False if it has no distance, or if the node was added before. */
+bool CopyWalk::add_result(const packed::Measured &node)
+{
+	FoundRows &found = search_->found;
+	const candidates::Distance distance = distance_in_table(search_, tid_of(node.row));
+	if (distance.rank != candidates::DistanceRank::kNumber || !nodes_.insert(node.node))
+		return false;
+	found.rows.push_back({
+		.distance = node.bounds.most,
+		.bound = -kNoRange,
+		.row = node.row,
+		.has_passed = true,
+		.is_measured = true,
+		.node = node.node,
+		.place = {InvalidBlockNumber, 0},
+		.entry = found.measured.size(),
+		.norm = 0,
+		.rounding_error = 0,
+	});
+	found.measured.push_back(distance.value);
+	search_->layer.counters.nodes_visited++;
+	search_->stats->rescored++;
+	return true;
+}
+
 /* The copy's distances are better than those of a compact index's codes, which are not read. A stale record would give
  * a wrong bound, so such rows get none, and all are rescored. Each node's row_count becomes that of its added rows. */
 void CopyWalk::collect(std::span<packed::Measured> nodes)
@@ -287,8 +352,9 @@ void CopyWalk::collect(std::span<packed::Measured> nodes)
 	ArenaVector<FoundRow> &rows = search_->found.rows;
 	uint32 passed = 0, ids[kTogether], places[kTogether], count = 0;
 	const uint32 failed = search_->progress.wants.filter != ScanFilter::kNone ? apply_filter(nodes, &passed) : 0;
+	const uint32 added = results_reach_ > -kNoRange ? measure_results(nodes, failed, passed) : 0;
 	for (uint32 i = 0; i < nodes.size(); i++) {
-		nodes[i].row_count = 0;
+		nodes[i].row_count = added >> i & 1;
 		if ((failed >> i & 1) == 0 && nodes_.insert(nodes[i].node)) {
 			ids[count] = nodes[i].node;
 			places[count++] = i;

@@ -40,9 +40,12 @@ private:
 	bool run_round(const SharedCopy &copy, uint32 ef);
 	GraphWay settle(const SharedCopy &copy, uint32 ef);
 	bool collect_nearest();
-	void set_horizon();
+	float bound_at_rank(uint32 rank);
+	float reach_of_results();
 	void note_waiting_twins();
 	uint32 apply_filter(std::span<const packed::Measured> nodes, uint32 *passed);
+	uint32 measure_results(std::span<packed::Measured> nodes, uint32 failed, uint32 passed);
+	bool add_result(const packed::Measured &node);
 	void collect(std::span<packed::Measured> nodes);
 
 	IndexSearch *search_ = nullptr;
@@ -60,7 +63,9 @@ private:
 	/* In a full copy. */
 	uint32 collected_ = 0; /* the first so many of measured() */
 	uint32 rejected_ = 0;
-	float horizon_ = kNoRange; /* the rows up to this distance are found, but those of waiting twins */
+	float horizon_ = kNoRange;        /* the rows up to this distance are found, but those of waiting twins */
+	float results_reach_ = -kNoRange; /* nodes that can lie within it go straight to the table */
+	bool has_met_invisible_ = false;
 	float waiting_twins_ = kNoRange;
 	uint64 rows_before_twins_ = PG_UINT64_MAX; /* found rows that are surely no farther than those */
 

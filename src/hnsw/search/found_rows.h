@@ -14,12 +14,13 @@ struct FoundRow {
 	float distance; /* as the scan has scored it */
 	float bound;    /* below which the exact distance hardly is */
 	RowId row;
-	bool has_passed;      /* the filter */
-	uint32 node;          /* kNoNode: a pending entry */
-	ValueRef place;       /* of the node's value, if the index has it; or the page of the pending entry */
-	uint32 entry;         /* on that page, or among the node's rows */
-	float norm;           /* of the value */
-	float rounding_error; /* of a pending row's value */
+	bool has_passed;          /* the filter */
+	bool is_measured = false; /* in the table, where it is visible */
+	uint32 node;              /* kNoNode: a pending entry */
+	ValueRef place;           /* of the node's value, if the index has it; or the page of the pending entry */
+	uint32 entry;             /* on that page, among the node's rows, or in FoundRows::measured */
+	float norm;               /* of the value */
+	float rounding_error;     /* of a pending row's value */
 };
 
 struct FoundRows {
@@ -27,6 +28,7 @@ struct FoundRows {
 	uint32 given;                     /* the first so many have become candidates, and stay in place */
 	ArenaVector<uint64> pending_keys; /* of those from the pending segment, sorted */
 	ArenaVector<float> dead;          /* distances of the nodes of this walk that have no live row */
+	ArenaVector<double> measured;     /* distances by the table */
 
 	void init(Arena arena)
 	{
@@ -34,6 +36,7 @@ struct FoundRows {
 		given = 0;
 		pending_keys.init(arena, 0);
 		dead.init(arena, 0);
+		measured.init(arena, 0);
 	}
 };
 

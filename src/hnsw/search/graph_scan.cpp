@@ -324,7 +324,9 @@ private:
 		const PreparedQuery &query = search_->query;
 		const IndexFormat &format = search_->reader.handle->format;
 		candidates::Candidate candidate = {.entry = entry, .tid = tid_of(row.row), .has_passed = row.has_passed};
-		if (query.rescore == RescoreFrom::kNothing) {
+		if (row.is_measured) {
+			candidate.set_exact({found_.measured[row.entry]});
+		} else if (query.rescore == RescoreFrom::kNothing) {
 			const float margin = query.by_operator.margin;
 			set_interval(search_, {double{row.distance} - margin, 2 * margin}, candidate);
 		} else if (row.node != kNoNode && std::isfinite(row.bound)) {

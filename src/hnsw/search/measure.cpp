@@ -153,6 +153,14 @@ bool measures_like_operator(const IndexReader &reader)
 	return dense && handle.metric() != Metric::kCosine && !reader.by_examples && !handle.format.narrowed();
 }
 
+bool returns_table_distances(const IndexSearch *search)
+{
+	const IndexReader &reader = search->reader;
+	if (!search->given.returns_distance || search->query.rescore != RescoreFrom::kIndex || reader.by_examples)
+		return false;
+	return search->query.by_operator.decides() || measures_like_operator(reader);
+}
+
 bool has_toasted_values(const IndexReader &reader)
 {
 	return reader.handle->value_bytes(nullptr) > TOAST_TUPLE_THRESHOLD;
@@ -176,13 +184,16 @@ float graph_distance(const IndexSearch *search, double distance)
 bool operator_result(const IndexSearch *search, double measured, bool is_from_table, double *distance)
 {
 	const PreparedQuery &query = search->query;
-	if (!measures_like_operator(search->reader) || !(is_from_table || query.rescore == RescoreFrom::kNothing) ||
-		search->given.value.isnull || !std::isfinite(measured))
+	if (search->given.value.isnull || !std::isfinite(measured) || search->reader.by_examples)
 		return false;
-	if (search->reader.by_cosine) {
-		*distance = 1 + measured;
-		return query.by_operator.decides() && (is_from_table || recall_cosine_distance(query, measured, distance));
+	if (is_from_table && query.by_operator.decides()) {
+		*distance = query.by_operator.result_at(measured);
+		return true;
 	}
+	if (!measures_like_operator(search->reader) || !(is_from_table || query.rescore == RescoreFrom::kNothing))
+		return false;
+	if (search->reader.by_cosine)
+		return query.by_operator.decides() && recall_cosine_distance(query, measured, distance);
 	*distance = search->reader.handle->metric() == Metric::kL2 ? std::sqrt(measured) : measured;
 	return true;
 }

@@ -55,6 +55,9 @@ bool measure_in_table(const IndexSearch *search, candidates::Candidate &candidat
 /* Whether the graph's distances give the operator's to the last bit. */
 bool measures_like_operator(const IndexReader &reader);
 
+/* Whether the statement returns distances that no value of the index can give, but distance_in_table() can. */
+bool returns_table_distances(const IndexSearch *search);
+
 /* Whether the table probably keeps its dense vectors in TOAST. */
 bool has_toasted_values(const IndexReader &reader);
 

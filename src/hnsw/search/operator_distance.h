@@ -23,6 +23,7 @@ struct OperatorDistance {
 	{
 		return scale * DatumGetFloat8(DirectFunctionCall2(function, value, query)) + offset;
 	}
+	double result_at(double distance) const { return (distance - offset) / scale; }
 };
 
 /* `format` is that of the values that give the order. The query must have distances. */

@@ -129,4 +129,19 @@ bool holds_page(Buffer buffer, Relation relation, BlockNumber block)
 		   is_same_file(page.file, relation_file(relation));
 }
 
+/* Only pins keep a page from being evicted, so it is read the usual way now and then. */
+bool SeenPage::is_unchanged(Relation relation)
+{
+	constexpr uint32 kMostUses = 256;
+	return lsn != InvalidXLogRecPtr && storage_shortcuts && uses++ < kMostUses && holds_page(buffer, relation, block) &&
+		   PageGetLSN(BufferGetPage(buffer)) == lsn && holds_page(buffer, relation, block);
+}
+
+SeenPage see_page(Relation relation, Buffer buffer)
+{
+	if (!RelationNeedsWAL(relation))
+		return {};
+	return {buffer, BufferGetBlockNumber(buffer), BufferGetLSNAtomic(buffer), 0};
+}
+
 } /* namespace vecext::pg */

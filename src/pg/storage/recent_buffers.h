@@ -106,4 +106,17 @@ bool seems_to_hold(Buffer buffer, BlockNumber block);
 /* Whether a shared buffer has that page, and has finished reading it. Without a pin it may be gone at once. */
 bool holds_page(Buffer buffer, Relation relation, BlockNumber block);
 
+/* Tells without a pin or a lock that a page still is as this backend has read it. Zero bytes match no page. */
+struct SeenPage {
+	Buffer buffer;
+	BlockNumber block;
+	XLogRecPtr lsn;
+	uint32 uses;
+
+	bool is_unchanged(Relation relation);
+};
+
+/* The buffer must be locked. Without WAL, a page never counts as unchanged. */
+SeenPage see_page(Relation relation, Buffer buffer);
+
 } /* namespace vecext::pg */

@@ -1,6 +1,8 @@
 /*
  * toast.cpp: see toast.h.
  */
+#include <utility>
+
 #include "pg/storage/toast.h"
 
 extern "C" {
@@ -134,6 +136,10 @@ void read_values_ahead(ToastValues *values, std::span<const varatt_external> poi
 	ItemPointerData room[kMostChunks];
 	BlockNumber blocks[kMostReadAhead];
 	uint32 count = 0;
+	for (; count < Min(pointers.size(), kMostReadAhead) && open_for(values, pointers[count]); count++)
+		blocks[count] = find_leaf(values->index, pointers[count].va_valueid);
+	if (count > 0)
+		read_ahead(values->index, {blocks, std::exchange(count, 0)}, nullptr);
 	for (const varatt_external &pointer : pointers) {
 		const std::span chunks(room, Min(toast_chunk_count(pointer), kMostChunks));
 		if (count == kMostReadAhead || !open_for(values, pointer) ||

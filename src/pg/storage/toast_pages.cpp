@@ -154,6 +154,24 @@ bool is_on_level(Page page, uint32 level)
 	return !PageIsNew(page) && !P_IGNORE(BTPageGetOpaque(page)) && BTPageGetOpaque(page)->btpo_level == level;
 }
 
+/* Every value's lookup begins at the root, so all sessions would meet at its lock. Each keeps a copy instead. The
+ * result lasts until the next call. Indexes may share a place, and the size is prime for the OIDs of partitions. */
+Page copy_of_root(Relation index, BlockNumber block)
+{
+	static struct {
+		SeenPage seen;
+		PGAlignedBlock copy;
+	} roots[17];
+	auto &root = roots[RelationGetRelid(index) % lengthof(roots)];
+	if (root.seen.block != block || !root.seen.is_unchanged(index)) {
+		const Buffer buffer = lock_toast_page(index, block, nullptr, [](const char *) {});
+		memcpy(root.copy.data, BufferGetPage(buffer), BLCKSZ);
+		root.seen = see_page(index, buffer);
+		UnlockReleaseBuffer(buffer);
+	}
+	return root.copy.data;
+}
+
 /* P_NONE if there is none. If the cached root is outdated, PostgreSQL's own read of the value renews it. */
 BlockNumber find_first_leaf(Relation index, Oid value, LeafGuess *guess)
 {
@@ -163,11 +181,14 @@ BlockNumber find_first_leaf(Relation index, Oid value, LeafGuess *guess)
 	if (meta == nullptr)
 		return P_NONE;
 	BlockNumber block = meta->btm_fastroot;
-	for (uint32 level = meta->btm_fastlevel; level > 0 && block != P_NONE; level--) {
-		const Buffer buffer = lock_toast_page(index, block, nullptr, *guess);
-		Page page = BufferGetPage(buffer);
+	const uint32 top = meta->btm_fastlevel;
+	for (uint32 level = top; level > 0 && block != P_NONE; level--) {
+		const bool is_copied = level == top && RelationNeedsWAL(index);
+		const Buffer buffer = is_copied ? InvalidBuffer : lock_toast_page(index, block, nullptr, *guess);
+		Page page = is_copied ? copy_of_root(index, block) : BufferGetPage(buffer);
 		block = is_on_level(page, level) ? find_child(page, value, guess) : P_NONE;
-		UnlockReleaseBuffer(buffer);
+		if (!is_copied)
+			UnlockReleaseBuffer(buffer);
 	}
 	return block;
 }
@@ -207,6 +228,12 @@ void prefetch_chunks(const char *page, std::span<ItemPointerData> chunks)
 uint32 toast_chunk_count(const varatt_external &pointer)
 {
 	return (VARATT_EXTERNAL_GET_EXTSIZE(pointer) + kChunkBytes - 1) / kChunkBytes;
+}
+
+BlockNumber find_leaf(Relation index, Oid value)
+{
+	LeafGuess guess;
+	return find_first_leaf(index, value, &guess);
 }
 
 bool find_chunks(Relation index, Oid value, std::span<ItemPointerData> chunks)

@@ -14,6 +14,9 @@ namespace vecext::pg {
 
 uint32 toast_chunk_count(const varatt_external &pointer);
 
+/* The leaf of the index that lists the value's first chunk; 0 if that is not known. */
+BlockNumber find_leaf(Relation index, Oid value);
+
 /* Fills `chunks` with the addresses of the value's first chunks. */
 bool find_chunks(Relation index, Oid value, std::span<ItemPointerData> chunks);
 
