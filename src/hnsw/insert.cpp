@@ -20,6 +20,7 @@ extern "C" {
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/pages/pending_append.h"
+#include "pg/injection.h"
 
 namespace vecext::hnsw {
 
@@ -79,6 +80,9 @@ void merge_when_due(Relation index, const MetaPage &meta, uint64 pending, uint64
 		return;
 	}
 	keep_pace(index, meta, pending);
+	constexpr uint32 kRowsPerSignOfLoad = 128, kMillisecondsOfPause = 2000;
+	if ((pending - limit) % kRowsPerSignOfLoad == 0 && gathers_rows(index, meta, pending))
+		return pages::ask_for_merge(index, TEST_SETTING("pause_of_load", kMillisecondsOfPause));
 	/* Ask at the limit, and again now and then should nobody have come. */
 	const uint64 step = Max(limit / 4, UINT64CONST(1));
 	if ((pending - limit) % step == 0 || waits_for_codes(meta, 1))

@@ -61,10 +61,11 @@ bool is_ours_alone(Relation index)
 	return RelationUsesLocalBuffers(index) || CheckRelationLockedByMe(index, AccessExclusiveLock, false);
 }
 
-void ask_for_merge(Relation index)
+void ask_for_merge(Relation index, uint32 pause_milliseconds)
 {
 	if (!RecoveryInProgress() && !RelationUsesLocalBuffers(index))
-		workers::request({workers::JobKind::kMerge, MyDatabaseId, RelationGetRelid(index)});
+		workers::request_after_pause({workers::JobKind::kMerge, MyDatabaseId, RelationGetRelid(index)},
+									 pause_milliseconds);
 }
 
 } /* namespace vecext::pages */

@@ -19,7 +19,8 @@ void define_merge_job(const IndexMethod &first, const IndexMethod &second);
  * locked it, as it does when it makes the index or empties the table. */
 bool is_ours_alone(Relation index);
 
-/* Returns at once, whether or not somebody will do it. */
-void ask_for_merge(Relation index);
+/* Returns at once, whether or not somebody will do it. With a pause, the merge waits until such calls have ceased for
+ * that long. */
+void ask_for_merge(Relation index, uint32 pause_milliseconds = 0);
 
 } /* namespace vecext::pages */

@@ -36,12 +36,18 @@ bool has_worker_slots()
 
 void request(const Job &job)
 {
+	request_after_pause(job, 0);
+}
+
+void request_after_pause(const Job &job, uint32 milliseconds)
+{
 	Assert(job.sweeps || rules_of(job.kind).serves_one_index == OidIsValid(job.index));
 	if (shared_state() == nullptr || !has_worker_slots())
 		return;
 	bool needs_call = false;
-	with_state(
-		[&](SharedState &state) { needs_call = state.queue.add(job, clock_now()) || state.launcher == nullptr; });
+	with_state([&](SharedState &state) {
+		needs_call = state.queue.add(job, clock_now(), milliseconds) || state.launcher == nullptr;
+	});
 	if (needs_call)
 		call_launcher();
 }

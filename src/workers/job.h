@@ -40,6 +40,10 @@ void define_job(JobKind kind, TurnFunction take_turn);
  * error, so a commit may call it. Without a free worker slot the job stays in the queue. */
 void request(const Job &job);
 
+/* The same, but the job rests until such requests have paused for that long. A running job begins to rest at the end
+ * of its time slice. A plain request ends the rest, and is not put off again before it has had its turn. */
+void request_after_pause(const Job &job, uint32 milliseconds);
+
 /* The same for all databases except templates. A kind that serves single indexes sweeps them. */
 void request_everywhere(JobKind kind);
 

@@ -67,16 +67,17 @@ template <class Predicate> void Queue::remove_if(Predicate predicate)
 	count_ = static_cast<uint32>(std::remove_if(jobs_, jobs_ + count_, predicate) - jobs_);
 }
 
-bool Queue::add(const Job &job, Milliseconds now)
+bool Queue::add(const Job &job, Milliseconds now, Milliseconds pause)
 {
 	for (QueuedJob &queued : jobs()) {
 		if (!is_entry_of(queued, job))
 			continue;
 		/* The session that asks has just used the index, so nothing may be in the way any more. */
-		const bool ends_rest = queued.was_busy && rules_of(job.kind).is_pressing;
+		const bool ends_rest = pause == 0 && (queued.is_put_off || (queued.was_busy && rules_of(job.kind).is_pressing));
 		const bool is_news = ends_rest || !queued.is_wanted;
-		if (ends_rest)
-			queued.rests_until = now;
+		queued.is_put_off = pause > 0 && (queued.is_put_off || (!queued.is_wanted && queued.rest_left(now) <= pause));
+		if (ends_rest || queued.is_put_off)
+			queued.rests_until = now + pause;
 		if (queued.worker == 0)
 			queued.index = job.index;
 		queued.was_busy = false;
@@ -85,8 +86,9 @@ bool Queue::add(const Job &job, Milliseconds now)
 	}
 	remove_if([&](const QueuedJob &queued) { return is_forgotten(queued, now); });
 	if (count_ == kMostJobs)
-		return make_room(now) && add(job, now);
-	jobs_[count_++] = {job.database, job.index, now, 0, job.kind, 0, job.sweeps, true, false, false, false};
+		return make_room(now) && add(job, now, pause);
+	jobs_[count_++] = {job.database, job.index, now + pause, 0,     job.kind, 0,
+					   job.sweeps,   true,      false,       false, false,    pause > 0};
 	return true;
 }
 
@@ -161,7 +163,7 @@ void Queue::assign(QueuedJob &queued, Ticket worker)
 {
 	Assert(queued.is_waiting() && worker != 0);
 	queued.worker = worker;
-	queued.is_wanted = queued.was_busy = false;
+	queued.is_wanted = queued.was_busy = queued.is_put_off = false;
 }
 
 QueuedJob *Queue::job_of(Ticket worker)
@@ -178,9 +180,11 @@ void Queue::release(QueuedJob &queued, Release reason, Milliseconds now)
 	queued.setbacks = is_setback ? Min(queued.setbacks + 1, kMostSetbacks) : 0;
 	queued.is_urgent = reason == Release::kStarved;
 	queued.was_busy = reason == Release::kBusy;
-	queued.rests_until = now + (is_setback                 ? rest_after(queued.setbacks)
-								: reason == Release::kDone ? rules_of(queued.kind).pause_milliseconds
-														   : 0);
+	queued.is_put_off = queued.is_put_off && !is_setback && !queued.is_urgent;
+	if (!queued.is_put_off)
+		queued.rests_until = now + (is_setback                 ? rest_after(queued.setbacks)
+									: reason == Release::kDone ? rules_of(queued.kind).pause_milliseconds
+															   : 0);
 	/* A sweep begins again if it was requested meanwhile. Otherwise it leaves out the index that has failed. */
 	if (queued.sweeps)
 		queued.index = queued.is_wanted ? InvalidOid : queued.index + (reason == Release::kFailed ? 1 : 0);

@@ -23,10 +23,11 @@ struct QueuedJob {
 	JobKind kind;
 	uint8 setbacks; /* since its last progress; each makes the next rest four times as long */
 	bool sweeps : 1;
-	bool is_wanted : 1;   /* a run is owed that has not begun */
-	bool is_urgent : 1;   /* it gets a new worker, which keeps normal priority */
-	bool was_busy : 1;    /* it rests because another session was in its way */
-	bool was_claimed : 1; /* its database was, so that may be gone */
+	bool is_wanted : 1;          /* a run is owed that has not begun */
+	bool is_urgent : 1;          /* it gets a new worker, which keeps normal priority */
+	bool was_busy : 1;           /* it rests because another session was in its way */
+	bool was_claimed : 1;        /* its database was, so that may be gone */
+	bool is_put_off : 1 = false; /* it rests until its requests pause */
 
 	Job job() const { return {kind, database, index, sweeps}; }
 	bool is_waiting() const { return is_wanted && worker == 0; }
@@ -47,7 +48,7 @@ public:
 	std::span<QueuedJob> jobs() { return {jobs_, count_}; }
 
 	/* False if this has changed nothing for the launcher. */
-	bool add(const Job &job, Milliseconds now);
+	bool add(const Job &job, Milliseconds now, Milliseconds pause = 0);
 
 	/* The job that should get the next free slot; null if none may have it. `leaving` is a worker that offers its own
 	 * slot, or null. */

@@ -7,6 +7,7 @@ extern "C" {
 #include "storage/lmgr.h"
 }
 
+#include "hnsw/pages/pending.h"
 #include "hnsw/write/back_edges.h"
 #include "hnsw/write/merge_plan.h"
 #include "pages/merge_room.h"
@@ -176,7 +177,9 @@ private:
 bool merge_in_bulk(Merge &merge, bool gives_way)
 {
 	const MetaPage meta = read_meta(merge.index);
-	const uint64 first = meta.state.pending_head_number, rows = rows_worth_a_plan(merge.index, meta, *merge.handle);
+	const uint64 first = meta.state.pending_head_number;
+	const uint64 rows =
+		rows_worth_a_plan(merge.index, meta, *merge.handle, pending_rows(merge.index, meta.state, meta.format));
 	const Oid file = merge.index->rd_rel->relfilenode;
 	if (rows == 0 || (last_attempt.file == file && first >= last_attempt.first && first < last_attempt.end))
 		return false;

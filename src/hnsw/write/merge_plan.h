@@ -25,8 +25,8 @@ private:
 	bool is_time_ = false;
 };
 
-/* How many rows at the head of the chain repay a plan and fit into maintenance_work_mem; 0 if too few do. */
-uint64 rows_worth_a_plan(Relation index, const MetaPage &meta, const IndexHandle &handle);
+/* How many of so many pending rows repay a plan and fit into maintenance_work_mem; 0 if too few do. */
+uint64 rows_worth_a_plan(Relation index, const MetaPage &meta, const IndexHandle &handle, uint64 pending);
 
 class MergePlan {
 public:

@@ -3,9 +3,15 @@
  */
 #include "hnsw/write/pace.h"
 
+extern "C" {
+#include "replication/walsender.h"
+#include "replication/walsender_private.h"
+}
+
 #include "hnsw/copy/use.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/write/merge.h"
+#include "hnsw/write/merge_plan.h"
 #include "pg/injection.h"
 #include "workers/worker.h"
 
@@ -88,7 +94,24 @@ bool is_graph_awaited(Relation index)
 	return LockWaiterCount(&tag) > 1;
 }
 
+/* The primary does not learn of a standby's searches. */
+bool may_have_standby()
+{
+	return WalSndCtl != nullptr && std::ranges::any_of(std::span(&WalSndCtl->walsnds[0], max_wal_senders),
+													   [](const WalSnd &sender) { return sender.pid != 0; });
+}
+
 } /* namespace */
+
+/* Where nodes get copies of the pending values, the file would keep the room of the backlog. */
+bool gathers_rows(Relation index, const MetaPage &meta, uint64 pending)
+{
+	if (options_of(index).pending_limit != kPendingLimitAuto || !meta.format.values_apart() ||
+		waits_for_codes(meta, 1) || is_being_searched(index) || may_have_standby())
+		return false;
+	const uint64 goal = rows_worth_a_plan(index, meta, *cached_handle(index, meta), most_pending(index, meta) / 2);
+	return pending < goal || (goal > 0 && pages::is_held_by_another(index, kBulkMergeLock));
+}
 
 void keep_pace(Relation index, const MetaPage &meta, uint64 pending)
 {

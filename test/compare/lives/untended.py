@@ -32,6 +32,9 @@ AUTOVACUUM_IS_DUE = """SELECT n_ins_since_vacuum > 1000 + 0.2 * n OR n_mod_since
     WHERE relid = 'public.items'::regclass"""
 FAILED_AUTOVACUUM = re.compile(r"ERROR:  (?!canceling)(.*)\n(?:.*\n){0,3}?.*automatic (?:vacuum|analyze) of table")
 QUIET_SECONDS = 0.3  # a worker that was asked for needs a moment to appear
+PAUSE_OF_LOAD = 2  # seconds that the merge of a graph's backlog waits for more rows
+HAS_BACKLOG = """SELECT 1 FROM pg_class c JOIN pg_am a ON a.oid = relam
+    WHERE c.oid = to_regclass('items_v') AND CASE WHEN amname = 'hnsw' THEN hnsw_pending_rows(c.oid) >= 4096 END"""
 
 
 class UntendedLife(Life):
@@ -129,7 +132,8 @@ class UntendedLife(Life):
             assert not failure, f"autovacuum fails: {failure[1]}"
             if self.workers() or self.run(AUTOVACUUM_IS_DUE, self.snapshot is None)[0][0]:
                 busy_at = time.monotonic()
-            return time.monotonic() - busy_at > QUIET_SECONDS
+            quiet = time.monotonic() - busy_at - QUIET_SECONDS
+            return quiet > PAUSE_OF_LOAD or (quiet > 0 and not self.run(HAS_BACKLOG))
 
         wait_until(idle_workers, seconds=600)
 
