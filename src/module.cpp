@@ -46,6 +46,7 @@ extern "C" {
 #include "pg/settings.h"
 #include "pg/statement_memory.h"
 #include "pg/storage/hot_updates.h"
+#include "pg/storage/huge_buffers.h"
 #include "search/plan/cutoff.h"
 #include "search/plan/late_rows.h"
 #include "search/plan/list_lookups.h"
@@ -240,6 +241,13 @@ void on_shmem_startup()
 	if (earlier_hooks.shmem_startup)
 		earlier_hooks.shmem_startup();
 	workers::create_shared_state();
+	pg::prepare_huge_buffers();
+}
+
+workers::Milliseconds keep_huge_buffers()
+{
+	constexpr workers::Milliseconds kPause = 10; /* sessions wait while their buffers are copied */
+	return pg::convert_used_buffers() ? kPause : workers::kNoMoreWork;
 }
 
 void set_hooks()
@@ -292,6 +300,7 @@ void _PG_init(void)
 	vecext::hnsw::define_hnsw_options();
 	vecext::inverted::define_inverted_options();
 	vecext::workers::define_launcher();
+	vecext::workers::define_duty(vecext::keep_huge_buffers);
 	vecext::hnsw::define_recall_job();
 	vecext::pages::define_merge_job(vecext::hnsw::kMethod, vecext::inverted::kMethod);
 	vecext::pages::define_placement(vecext::hnsw::kMethod, vecext::inverted::kMethod);

@@ -71,4 +71,9 @@ void release_segment(const Segment &segment);
 /* Makes an extent resident. True if it became a huge page. */
 bool fill_extent(std::byte *extent);
 
+/* Lets whole extents of an anonymous shared mapping become huge pages later, by giving them a mapping of their own. Their
+ * contents are lost. Only children that are forked afterwards share them. It does nothing, and returns false, if the
+ * memory is of another kind or the system has turned transparent huge pages off. */
+bool realign_extents(std::byte *first, size_t bytes);
+
 } /* namespace vecext::platform */

@@ -34,7 +34,7 @@ constexpr Milliseconds kIdleBeforeEnd = 2000;
 
 bool has_preloaded_launcher;
 
-Duty duties[2];
+Duty duties[3];
 size_t duty_count;
 
 /* pg_stat_activity must go on showing the placement keeper under its released name. */

@@ -204,5 +204,26 @@ flood 10
 is "$(buffered small_v)" 0 "so a flood evicts it"
 limit_pins -1
 is_loaded small_v "until the limit is lifted"
+
+# ---- huge pages for the buffers in use ----
+
+huge_kilobytes="SELECT substring(pg_read_file('/proc/self/smaps_rollup') FROM 'ShmemPmdMapped: *(\\d+)')::int"
+after_flood() { sql "SELECT pg_prewarm('filler'); SELECT sum(length(repeat)) FROM filler; $huge_kilobytes" | tail -n 1; }
+has_huge_buffers() { [ "$(after_flood)" -ge 8192 ]; }
+shared_mappings() { grep -c /dev/zero "/proc/$(head -n 1 "$(server_data main)/postmaster.pid")/maps"; }
+sql "DROP TABLE small, large"
+if grep -qsF '[never]' /sys/kernel/mm/transparent_hugepage/enabled || [ ! -e /sys/kernel/mm/transparent_hugepage ] ||
+	[ "$(cat /proc/sys/vm/overcommit_memory)" = 2 ] || [ "$(cat /proc/sys/vm/nr_hugepages)" != 0 ] ||
+	! printf '6.1\n%s\n' "$(uname -r)" | sort -CV; then
+	skip "huge pages for shared buffers" "this system makes no transparent ones for them"
+else
+	restart "${preloaded[@]}" shared_buffers=256MB
+	ok "the buffers in use become huge pages" wait_until 100 has_huge_buffers
+	at_most "$(after_flood)" 32768 "the others take no memory"
+	is "$(sql "SELECT count(*) FROM filler WHERE repeat = repeat('x', 1000)")" 14000 "the pages keep their rows"
+	restart "${preloaded[@]}" shared_buffers=256MB huge_pages=off
+	is "$(shared_mappings)" 1 "huge_pages = off leaves PostgreSQL's mapping alone"
+fi
+
 is "$(cat "$(server_log main)" "$(server_log standby)" | grep -cE 'PANIC|TRAP|signal [0-9]+|WARNING')" 0 "no process died or warned"
 done_testing

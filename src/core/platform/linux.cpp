@@ -13,8 +13,26 @@
 #include <cerrno>
 #include <cstdint>
 #include <cstdio>
+#include <cstdlib>
+#include <cstring>
 
 namespace vecext::platform {
+
+namespace {
+
+template <class Test> bool has_line(const char *path, Test test)
+{
+	FILE *file = fopen(path, "re");
+	if (file == nullptr)
+		return false;
+	bool is_found = false;
+	for (char line[512]; !is_found && fgets(line, sizeof line, file) != nullptr;)
+		is_found = test(line);
+	fclose(file);
+	return is_found;
+}
+
+} /* namespace */
 
 void *reserve_addresses(size_t bytes)
 {
@@ -147,6 +165,30 @@ bool fill_extent(std::byte *extent)
 	madvise(extent, kExtentBytes, MADV_HUGEPAGE);
 	(void)*static_cast<volatile std::byte *>(extent);
 	return madvise(extent, kExtentBytes, kCollapse) == 0;
+}
+
+/* A huge page needs an address and an offset in its mapping that are both multiples of its size. Strict accounting
+ * would charge the new mapping on top of the old one. */
+bool realign_extents(std::byte *first, size_t bytes)
+{
+	const auto is_on = [](const char *line) { return strstr(line, "[never]") == nullptr; };
+	const auto is_lenient = [](const char *line) { return line[0] != '2'; };
+	const auto is_its_mapping = [from = reinterpret_cast<uintptr_t>(first), bytes](const char *line) {
+		char *dash = nullptr;
+		return strtoull(line, &dash, 16) <= from && *dash == '-' && strtoull(dash + 1, nullptr, 16) >= from + bytes &&
+			   strstr(line, " rw-s ") != nullptr && strstr(line, " /dev/zero (deleted)") != nullptr;
+	};
+	if (!has_line("/sys/kernel/mm/transparent_hugepage/enabled", is_on) ||
+		!has_line("/proc/sys/vm/overcommit_memory", is_lenient) || !has_line("/proc/self/maps", is_its_mapping))
+		return false;
+	/* A failed mmap() with MAP_FIXED may leave a hole, so the memory is made elsewhere first. */
+	void *fresh = mmap(nullptr, bytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	if (fresh == MAP_FAILED)
+		return false;
+	if (mremap(fresh, bytes, bytes, MREMAP_MAYMOVE | MREMAP_FIXED, first) != MAP_FAILED)
+		return true;
+	munmap(fresh, bytes);
+	return false;
 }
 
 void detach_segment(const Segment &segment)

@@ -94,4 +94,9 @@ bool fill_extent(std::byte *)
 	return false;
 }
 
+bool realign_extents(std::byte *, size_t)
+{
+	return false;
+}
+
 } /* namespace vecext::platform */
