@@ -93,3 +93,16 @@ measure_nodes() { # SCRIPT ARGUMENT...
 	build_vecextd
 	PYTHONPATH=test/e2e/cluster:test/e2e/python:test/e2e/dashboard python "bench/cluster/$1" "${@:2}"
 }
+
+## whole-requests    the servers' CPU time for loads, searches and large answers; 30,000 real embeddings with texts
+##                     BEFORE_BIN=directory VECEXTD_BEFORE=program add another build; ONLY=pattern chooses reads
+scenario_whole() {
+	[ -z "${VECEXTD_BEFORE:-}" ] || [ -n "$BEFORE_BIN" ] || fail "VECEXTD_BEFORE needs BEFORE_BIN, its PostgreSQL"
+	install_requirements bench/dense
+	use_set text384 30000
+	make_vectors
+	install_requirements bench/cluster
+	build_vecextd
+	BEFORE_BIN=$BEFORE_BIN ONLY=$ONLY PYTHONPATH=bench/dense:test/e2e/cluster:test/e2e/python \
+		python bench/whole_requests/measure.py "$BASE" "$QUERY_FILE"
+}
