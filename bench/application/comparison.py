@@ -3,6 +3,7 @@
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial
+from statistics import median
 
 import numpy as np
 from matrices import Ids, Integers, Matrix, exact_among, recall
@@ -28,17 +29,20 @@ class Comparison:
     rounds: int
 
     def measure(self, label: str, search: Search, matches: Integers | None = None) -> float:
-        """Records each server's best round, and returns vecext's CPU seconds per query."""
+        """Records the median of each server's rounds, and returns vecext's CPU seconds per query."""
         literals = list(map(literal, self.queries))
         turns = []
         for server in self.servers:
             seconds, found = server.timed(partial(search, server, literals[:WARM_UP_QUERIES]))
             count = max(WARM_UP_QUERIES, int(ROUND_SECONDS * len(found) / seconds))
             turns.append(partial(server.timed, partial(search, server, literals[:count])))
-        best = list(map(min, zip(*([turn() for turn in turns] for _ in range(self.rounds)), strict=True)))
+        rounds = [[turn() for turn in turns] for _ in range(self.rounds)]
         judged = self.queries[:QUERIES_FOR_RECALL]
         truth = exact_among(self.base, judged, np.arange(len(self.base)) if matches is None else matches)
-        for server, (seconds, found) in zip(self.servers, best, strict=True):
-            record(server.name, f"{label}: recall@10", recall(found[: len(truth)], truth[: len(found)]))
-            record(server.name, f"{label}: CPU per query", seconds / len(found) * 1e6, "us")
-        return float(best[0][0]) / len(best[0][1])
+        costs = []
+        for server, own in zip(self.servers, zip(*rounds, strict=True), strict=True):
+            recalls = [recall(found[: len(truth)], truth[: len(found)]) for _, found in own]
+            costs.append(median(seconds / len(found) for seconds, found in own))
+            record(server.name, f"{label}: recall@10", median(recalls))
+            record(server.name, f"{label}: CPU per query", costs[-1] * 1e6, "us")
+        return float(costs[0])

@@ -2,9 +2,9 @@
 
 import math
 import os
+import statistics
 from collections.abc import Callable, Mapping, Sequence
 from itertools import pairwise
-from statistics import fmean
 from typing import NamedTuple
 
 from matrices import Ids, Matrix, exact_neighbours, recall
@@ -21,12 +21,12 @@ class Point(NamedTuple):
     microseconds: float
 
 
-def fastest(rounds: Sequence[Point]) -> Point:
-    return min(rounds, key=lambda point: point.microseconds)
+def median(rounds: Sequence[Point]) -> Point:
+    return Point(*map(statistics.median, zip(*rounds, strict=True)))
 
 
 def mean(rounds: Sequence[Point]) -> Point:
-    return Point(fmean(point.recall for point in rounds), fmean(point.microseconds for point in rounds))
+    return Point(*map(statistics.fmean, zip(*rounds, strict=True)))
 
 
 def cost_at(curve: Sequence[Point], wanted: float) -> float | None:
@@ -58,7 +58,7 @@ class Turns:
         return Point(recall(found, self.truths[key]), seconds / len(self.queries) * 1e6)
 
     def in_turns(
-        self, cells: Mapping[tuple[str, Request], System], summarize: Callable[[Sequence[Point]], Point] = fastest
+        self, cells: Mapping[tuple[str, Request], System], summarize: Callable[[Sequence[Point]], Point] = median
     ) -> dict[tuple[str, Request], Point]:
         self.pin({min(self.cores)})
         rounds = [{key: self.point(system, key[1]) for key, system in cells.items()} for _ in range(self.rounds)]
