@@ -24,6 +24,6 @@ find_package(OpenMP REQUIRED COMPONENTS CXX)
 find_package(PkgConfig REQUIRED)
 find_package(benchmark REQUIRED)
 
-foreach(part kernels data dense report http grpc peer)
+foreach(part kernels data dense report peer)
   add_subdirectory(${part})
 endforeach()

@@ -16,6 +16,7 @@ DATA, HEADERS, RESET, SETTINGS, PING, GOAWAY, WINDOW_UPDATE = 0, 1, 3, 4, 6, 7, 
 END_STREAM = ACK = 1
 END_HEADERS = 4
 FIRST_DYNAMIC_HEADER = 62
+LARGEST_FRAME = 16_384
 
 
 def frame(kind: int, flags: int, stream: int, payload: bytes = b"") -> bytes:
@@ -48,7 +49,7 @@ def await_answer(connection: socket.socket, frames: BinaryIO) -> None:
 
 
 def time_calls(path: str, node: Peer, requests: Iterable[bytes]) -> list[float]:
-    """Seconds for each. A request must fit into one frame of 16 kB."""
+    """Seconds for each. A request must fit into the first window of its stream, which has 64 kB."""
     seconds = []
     first_headers, later_headers = header_blocks(path)
     with socket.create_connection((HOST, node.grpc_port)) as connection, connection.makefile("rb") as frames:
@@ -57,7 +58,9 @@ def time_calls(path: str, node: Peer, requests: Iterable[bytes]) -> list[float]:
         for number, request in enumerate(requests):
             stream, message = 2 * number + 1, len(request).to_bytes(5, "big") + request
             call = frame(HEADERS, END_HEADERS, stream, later_headers if number else first_headers)
-            call += frame(DATA, END_STREAM, stream, message)
+            for first in range(0, len(message), LARGEST_FRAME):
+                end = first + LARGEST_FRAME
+                call += frame(DATA, END_STREAM if end >= len(message) else 0, stream, message[first:end])
             start = time.perf_counter()
             connection.sendall(call)
             await_answer(connection, frames)

@@ -20,21 +20,14 @@ NO_INDEX = "enable_indexscan = off"
 
 
 def search(
-    target: Target,
-    queries: Matrix,
-    truth: Path,
-    ef_search: list[int],
-    rounds: int = 3,
-    clients: int = 1,
-    share_cores: bool = True,
-    index: str = "nearest",
+    target: Target, queries: Matrix, truth: Path, ef_search: list[int], rounds: int = 3, clients: int = 1
 ) -> None:
     """Measures recall, CPU time, latency and throughput at each ef_search."""
-    prepare_index(target, index, queries[0], ef_search)
+    prepare_index(target, queries[0], ef_search)
     neighbours, curve = read_truth(truth)[: len(queries)], []
     # Threads would wait for each other in the interpreter.
     with Manager() as manager, ProcessPoolExecutor(clients) as pool:
-        client = partial(run_client, target, queries, ef_search, rounds, share_cores, manager.Barrier(clients))
+        client = partial(run_client, target, queries, ef_search, rounds, manager.Barrier(clients))
         by_client = list(pool.map(client, range(clients)))
     for ef in ef_search:
         by_round = zip(*(own[ef] for own in by_client), strict=True)
@@ -52,24 +45,24 @@ def search(
             target.record(f"CPU per query at recall {wanted}", cost, "us")
 
 
-def prepare_index(target: Target, index: str, query: Matrix, ef_search: list[int]) -> None:
+def prepare_index(target: Target, query: Matrix, ef_search: list[int]) -> None:
     with closing(target.connect(USE_INDEX)) as session:
         for ef in ef_search:
             session.run(f"SET hnsw.ef_search = {ef}")
-            if index.rpartition(".")[2] not in (plan := session.explain(session.nearest(query=literal(query)))):
-                raise SystemExit(f"the planner does not use the index {index}:\n{plan}")
-        target.prewarm(session, index)
+            if "nearest" not in (plan := session.explain(session.nearest(query=literal(query)))):
+                raise SystemExit(f"the planner does not use the index:\n{plan}")
+        target.prewarm(session)
 
 
 def run_client(
-    target: Target, queries: Matrix, ef_search: list[int], rounds: int, share_cores: bool, start: Barrier, number: int
+    target: Target, queries: Matrix, ef_search: list[int], rounds: int, start: Barrier, number: int
 ) -> dict[int, list[Round]]:
     """All clients begin each round together. Each asks all queries, beginning at a place of its own."""
     parameters = [[encode(query)] for query in np.roll(queries, number * len(queries) // start.parties, axis=0)]
     results: dict[int, list[Round]] = {ef: [] for ef in ef_search}
     try:
         with closing(target.connect(USE_INDEX)) as session:
-            if share_cores and start.parties <= len(CORES):
+            if start.parties <= len(CORES):
                 share_core(session, number)
             statement = Statement(session, session.nearest())
             for ef, own in results.items():
@@ -111,7 +104,7 @@ def scan(target: Target, queries: Matrix, rounds: int = 5) -> None:
 def pages(target: Target, queries: Matrix, ef_search: int = 40, samples: int = 20, restart: str = "") -> None:
     """Counts a search's pages. With a program that restarts the server, it also counts those of a first search."""
     queries, settings = queries[:samples], (USE_INDEX, f"hnsw.ef_search = {ef_search}")
-    prepare_index(target, "nearest", queries[0], [ef_search])
+    prepare_index(target, queries[0], [ef_search])
     with closing(target.connect(*settings)) as session:
         for query in queries:
             hits_and_reads(session, query)

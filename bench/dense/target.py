@@ -34,10 +34,10 @@ class Target(NamedTuple):
     def connect(self, *settings: str) -> Postgres:
         return Postgres(self.metric, "; SET ".join(("RESET plan_cache_mode", *settings)), self.server)
 
-    def prewarm(self, session: Postgres, index: str = "nearest") -> None:
+    def prewarm(self, session: Postgres) -> None:
         """Builds the packed copy now, or a worker would do so during the measurement."""
         if self.extension == "vecext":
-            session.run(f"SELECT hnsw_prewarm('{index}')")
+            session.run("SELECT hnsw_prewarm('nearest')")
 
     def record(self, measure: str, value: float | str, unit: str = "") -> None:
         separator = ", " if measure.startswith("ef ") else ": "  # tables.awk knows a curve by this

@@ -1,5 +1,4 @@
 # Options, clocks, recall and the lines that bench/run turns into tables.
-add_library(vecext_bench_report STATIC options.cpp records.cpp clocks.cpp search_curve.cpp connections.cpp)
+add_library(vecext_bench_report STATIC options.cpp records.cpp clocks.cpp search_curve.cpp)
 target_compile_options(vecext_bench_report PRIVATE ${VECEXT_WARNINGS})
-find_package(Threads REQUIRED)
-target_link_libraries(vecext_bench_report PUBLIC vecext_bench_data Threads::Threads)
+target_link_libraries(vecext_bench_report PUBLIC vecext_bench_data)
