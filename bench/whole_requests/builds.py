@@ -10,9 +10,9 @@ from pathlib import Path
 import psycopg
 from peers import HOST, Cluster, process_tree
 from qdrant_client import QdrantClient, models
-from bench.whole_requests.workload import Workload
 
 from bench.dense.systems import encode
+from bench.whole_requests.workload import Workload
 
 SQL_SETTINGS = (
     "shared_buffers=512MB",

@@ -13,16 +13,17 @@ import sys
 import time
 from collections.abc import Sequence
 from contextlib import ExitStack
+from itertools import pairwise
 from pathlib import Path
 from statistics import fmean, median
 
-from bench.whole_requests.builds import Build
 from matrices import read_matrix
 from peers import SMALL_NODE, Cluster
-from bench.whole_requests.reads import SEARCH, Read, reads_of, remote_retrieve
-from bench.whole_requests.workload import Workload
 
 from bench.report.records import record, say
+from bench.whole_requests.builds import Build
+from bench.whole_requests.reads import SEARCH, Read, reads_of, remote_retrieve
+from bench.whole_requests.workload import Workload
 
 LOADS = int(os.environ.get("ROUNDS") or 3)
 READ_ROUNDS = 31
@@ -74,7 +75,7 @@ def microseconds_in_turns(reads: Sequence[Read], query_count: int) -> list[float
             for read in random.sample(reads, len(reads)):
                 read.send(i)
         readings.append([read.cpu_seconds() for read in reads])
-    return [median(b - a for a, b in zip(own, own[1:], strict=False)) / count * 1e6 for own in zip(*readings, strict=True)]
+    return [median(b - a for a, b in pairwise(own)) / count * 1e6 for own in zip(*readings, strict=True)]
 
 
 def percent_missed(read: Read, workload: Workload, limit: int) -> float:

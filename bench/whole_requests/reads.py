@@ -5,9 +5,10 @@ import json
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
-from bench.whole_requests.builds import Build
 from peers import HOST
 from qdrant_client import QdrantClient, models
+
+from bench.whole_requests.builds import Build
 from bench.whole_requests.workload import TENANTS, Workload
 
 SEARCH = "SELECT id, content, embedding <=> $1 AS distance FROM items ORDER BY distance LIMIT "
@@ -48,7 +49,7 @@ def api_reads(build: Build, workload: Workload) -> dict[str, Read]:
 
     def batch(i: int) -> Sequence[object]:
         own = (queries[(16 * i + j) % len(queries)] for j in range(16))
-        return grpc.query_batch_points("c", [models.QueryRequest(query=query, with_payload=True) for query in own])
+        return [*grpc.query_batch_points("c", [models.QueryRequest(query=query, with_payload=True) for query in own])]
 
     def scroll(with_vectors: bool) -> Callable[[int], Sequence[object]]:
         step = (workload.rows - 100) // len(queries)

@@ -466,7 +466,9 @@ def test_commits_over_two_servers_are_whole_and_never_wait_for_each_other(node, 
     def insert(own):
         sql = Session(node)
         for turn in range(5):
-            sql(f"BEGIN; INSERT INTO far.twin (id) VALUES (2); INSERT INTO own.{names[own % 6]} (id) VALUES ({100 * own + turn}); COMMIT")
+            sql(
+                f"BEGIN; INSERT INTO far.twin (id) VALUES (2); INSERT INTO own.{names[own % 6]} (id) VALUES ({100 * own + turn}); COMMIT"
+            )
 
     with ThreadPoolExecutor(12) as pool:
         list(pool.map(insert, range(12)))
