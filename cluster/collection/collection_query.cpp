@@ -199,7 +199,7 @@ std::vector<model::QueryOutcome> Collection::query_together(const State &state,
 	std::vector<model::QueryOutcome> outcomes(requests.size());
 	const auto run = [&](const ShardReads &reads, const std::vector<QueryRequest> &some,
 						 const std::vector<size_t> &own) {
-		auto found = query_shards(reads, some, find, context_.pool->size());
+		auto found = query_shards(reads, some, find, context_.read_width(some.size()));
 		for (size_t i = 0; i < found.size(); i++)
 			outcomes[own[i]].points = std::move(found[i]);
 	};
@@ -223,7 +223,7 @@ std::vector<model::QueryOutcome> Collection::query_apart(const State &state, con
 {
 	queries::check_number_of_stages(requests);
 	const shard::ReadOptions options = read_options(params);
-	const size_t width = context_.pool->size();
+	const size_t width = context_.read_width(requests.size());
 	std::vector<model::QueryOutcome> outcomes(requests.size());
 	std::atomic<bool> has_failed = false;
 	scheduling::run_parallel(requests.size(), width, [&](size_t i) {

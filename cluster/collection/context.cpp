@@ -19,6 +19,12 @@ model::Deadline CollectionContext::deadline(const model::ReadParams &params) con
 	return patience.not_after(std::chrono::steady_clock::now() + std::chrono::seconds(timeout_seconds(params)));
 }
 
+/* A read that waits for a peer takes no core. */
+size_t CollectionContext::read_width(size_t queries) const
+{
+	return network || queries <= 1 ? pool->size() : pool->useful_width();
+}
+
 model::Error CollectionContext::timed_out(const std::string &operation, const model::ReadParams &params) const
 {
 	return model::Error(model::ErrorKind::kTimeout, "Timeout error: Operation '" + operation + "' timed out after " +

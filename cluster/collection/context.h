@@ -53,6 +53,9 @@ struct CollectionContext {
 	std::shared_ptr<shard::LocalReplicas> replicas; /* null on a single node */
 	NodeSettings settings;
 
+	/* How many reads run at a time for a batch of so many queries. */
+	size_t read_width(size_t queries) const;
+
 	uint64_t timeout_seconds(const model::ReadParams &params) const;
 	model::Deadline deadline(const model::ReadParams &params) const;
 	model::Error timed_out(const std::string &operation, const model::ReadParams &params) const;

@@ -176,6 +176,14 @@ void Pool::free_overdue_seats()
 	seats_.free_overdue(Clock::now());
 }
 
+/* The one that waits takes over the seats of slow statements. That closes the seats where a disk is the limit. */
+size_t Pool::useful_width()
+{
+	const std::lock_guard lock(mutex_);
+	const bool takes_turns = seats_.size() > 0 && !seats_.are_closed(Clock::now());
+	return takes_turns ? std::min(seats_.size() + 1, settings_.size) : settings_.size;
+}
+
 bool Pool::is_busy()
 {
 	const std::lock_guard lock(mutex_);

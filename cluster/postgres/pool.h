@@ -100,6 +100,8 @@ public:
 	}
 
 	size_t size() const { return settings_.size; }
+	/* How many calls of one request should run at a time. More would only wait for seats, and wake each other. */
+	size_t useful_width();
 	uint64_t calls() const { return calls_; } /* that have begun */
 
 	/* Processes on the server's machine, but those of updates(). */
