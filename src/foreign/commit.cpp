@@ -319,6 +319,18 @@ void check_snapshot_of_writes(SentRows sent)
 	check();
 }
 
+/* Under REPEATABLE READ. False if the transaction has read each point before any request that could have missed it. */
+bool note_overwritten_points(SentRows sent)
+{
+	bool has_late_point = false;
+	if (!IsolationIsSerializable() && end_of_noted_answers() > 0)
+		for_each_sent_row(sent, [&](const PendingRow &row) {
+			const int64 moment = first_read_of(row.target->remote, {row.id, row.key}).moment;
+			has_late_point = note_overwritten(row.target->remote, row.id, moment) || has_late_point;
+		});
+	return has_late_point;
+}
+
 SentRows merged_rows()
 {
 	const std::span<const PointHistory> points =
@@ -333,8 +345,10 @@ SentRows merged_rows()
 void reserve_check_and_send()
 {
 	const bool has_snapshot = has_target_with(has_snapshot_reads);
-	const bool relies_on_reads = want_unwritten_locks() || has_snapshot || serial_scans() > 0;
+	const bool has_locks = want_unwritten_locks();
 	const SentRows sent = merged_rows();
+	const bool has_late_points = note_overwritten_points(sent);
+	const bool relies_on_reads = has_locks || has_snapshot || has_late_points || serial_scans() > 0;
 	int batches = 0;
 	for_each_batch(sent, [&](const WriteTarget &, std::string_view) { batches++; });
 	if (batches > 1 || relies_on_reads || IsolationIsSerializable()) {
@@ -345,6 +359,8 @@ void reserve_check_and_send()
 	check_row_locks();
 	if (has_snapshot)
 		check_snapshot_of_writes(sent);
+	if (has_late_points)
+		repeat_reads_before_overwrites();
 	declare_unreserved_reads();
 	repeat_serial_reads();
 	/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */

@@ -13,6 +13,8 @@ extern "C" {
 }
 
 #include "foreign/aliases.h"
+#include "foreign/pending_writes.h"
+#include "foreign/serial_reads.h"
 #include "foreign/transaction.h"
 #include "pg/arena.h"
 
@@ -22,7 +24,8 @@ struct ReadTable {
 	Oid table, user;
 	RemoteTable remote;
 	std::string_view key_column;
-	HTAB *ids; /* of ReadId */
+	HTAB *ids;         /* of ReadId */
+	bool has_lost_ids; /* for lack of room */
 	ReadTable *next;
 };
 
@@ -38,6 +41,7 @@ struct ReadPoint {
 struct ReadId {
 	IdBytes id;
 	bool is_complete; /* the id had no other points */
+	int64 moment;
 	const ReadPoint *points;
 
 	const StoredVersion *find(const PointName &name) const
@@ -62,22 +66,23 @@ const ReadId *find_read_id(const ReadTable &table, const IdBytes &id)
 }
 
 /* Null if there is no room for it. */
-ReadId *enter_read_id(ReadTable *table, const IdBytes &id)
+ReadId *enter_read_id(ReadTable *table, const IdBytes &id, int64 moment)
 {
 	bool is_known = false;
 	auto *own =
 		static_cast<ReadId *>(hash_search(table->ids, &id, is_full(*table) ? HASH_FIND : HASH_ENTER, &is_known));
 	if (own && !is_known)
-		*own = {id, false, nullptr};
+		*own = {id, false, moment, nullptr};
+	table->has_lost_ids = table->has_lost_ids || !own;
 	return own;
 }
 
 void note_lookup(ReadTable *table, std::span<const IdBytes> ids, std::span<const StoredVersion> found)
 {
 	for (const StoredVersion &point : found)
-		note_read(table, point);
+		note_read(table, point, end_of_noted_answers());
 	for (const IdBytes &id : ids)
-		if (ReadId *own = enter_read_id(table, id))
+		if (ReadId *own = enter_read_id(table, id, end_of_noted_answers()))
 			own->is_complete = true;
 }
 
@@ -95,7 +100,7 @@ void require_as_read(const ReadTable &table, const IdBytes &id, std::span<const 
 
 bool remembers_reads()
 {
-	return IsolationUsesXactSnapshot() && !XactReadOnly;
+	return IsolationUsesXactSnapshot() && (!XactReadOnly || end_of_pending_rows() > 0);
 }
 
 ReadTable *read_table(Oid table, Oid user, std::string_view key_column)
@@ -121,15 +126,23 @@ ReadTable *read_table(Oid table, Oid user, std::string_view key_column)
 				  remote_table(table, user),
 				  bytes_of(bytea_of(key_column)),
 				  hash_create("vecext_fdw read points", 64, &ids, HASH_ELEM | HASH_BLOBS | HASH_CONTEXT),
+				  false,
 				  read_tables};
 	MemoryContextSwitchTo(before);
 	return read_tables;
 }
 
-void note_read(ReadTable *table, const StoredVersion &seen)
+void note_read(ReadTable *table, const StoredVersion &seen, int64 scan_start)
 {
-	if (ReadId *own = enter_read_id(table, seen.point.id); own && !own->is_complete && !own->find(seen.point))
+	if (ReadId *own = enter_read_id(table, seen.point.id, scan_start);
+		own && !own->is_complete && !own->find(seen.point))
 		own->points = new (MemoryContextAlloc(TopTransactionContext, sizeof(ReadPoint))) ReadPoint{seen, own->points};
+}
+
+void note_target(ReadTable *table, const StoredVersion &seen, int64 scan_start)
+{
+	if (!is_full(*table))
+		note_read(table, seen, scan_start);
 }
 
 void note_named_ids(ReadTable *table, std::span<const IdBytes> ids)
@@ -168,7 +181,7 @@ FirstRead first_read_of(const RemoteTable &table, const PointName &point)
 		if (read->key_column.empty() != (point.key_hash == 0) || !is_same_collection(read->remote, table))
 			continue;
 		const ReadId *own = find_read_id(*read, point.id);
-		if (!own && is_full(*read))
+		if (!own && read->has_lost_ids)
 			ereport(ERROR,
 					(errcode(ERRCODE_PROGRAM_LIMIT_EXCEEDED),
 					 errmsg("cannot write collection \"%s\" at this isolation level after reading %ld of its ids",
@@ -177,6 +190,7 @@ FirstRead first_read_of(const RemoteTable &table, const PointName &point)
 		const StoredVersion *stored = own ? own->find(point) : nullptr;
 		if (stored && first.stored && *stored != *first.stored)
 			refuse_changed_point(table, point.id);
+		first.moment = own ? Min(first.moment, own->moment) : first.moment;
 		first.stored = stored ? stored : first.stored;
 		first.was_absent = first.was_absent || (own && own->is_complete && !stored);
 	}

@@ -10,7 +10,7 @@
 
 namespace vecext::foreign {
 
-/* Whether the transaction has such a level, and may write. */
+/* Whether the transaction has such a level, and may write or has written. */
 bool remembers_reads();
 
 struct ReadTable;
@@ -18,7 +18,11 @@ struct ReadTable;
 /* Valid until the transaction ends. `key_column` is empty for none. Raises 25000 in a parallel worker. */
 ReadTable *read_table(Oid table, Oid user, std::string_view key_column);
 
-void note_read(ReadTable *table, const StoredVersion &seen);
+/* `scan_start` is a moment as serial_reads.h counts it. */
+void note_read(ReadTable *table, const StoredVersion &seen, int64 scan_start);
+
+/* The same for a row of an UPDATE or a DELETE. That carries its own version, so it is no loss if there is no room. */
+void note_target(ReadTable *table, const StoredVersion &seen, int64 scan_start);
 
 /* Before a scan of these ascending ids. Its rows would not tell of points that are absent, aggregated or filtered out,
  * so this looks up the ids that are new. */
@@ -34,9 +38,10 @@ bool has_first_reads(const RemoteTable &table); /* under any name of its collect
 struct FirstRead {
 	const StoredVersion *stored = nullptr;
 	bool was_absent = false;
+	int64 moment = PG_INT64_MAX; /* when the scan began that first met its id */
 };
 
-/* Neither member is set for a point that was not read. Raises 54000 if that is not known, and 40001 if two tables
+/* No member is set for a point that was not read. Raises 54000 if that is not known, and 40001 if two tables
  * have seen it in different versions. */
 FirstRead first_read_of(const RemoteTable &table, const PointName &point);
 

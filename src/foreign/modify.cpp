@@ -20,6 +20,7 @@ extern "C" {
 }
 
 #include "foreign/description.h"
+#include "foreign/first_reads.h"
 #include "foreign/pending_writes.h"
 #include "foreign/remote_read.h"
 #include "foreign/serial_reads.h"
@@ -100,8 +101,11 @@ public:
 		}
 		Form_pg_attribute key = special_.key ? TupleDescAttr(RelationGetDescr(shape), special_.key - 1) : nullptr;
 		target_ = write_target(table, user, {kind, names.bytes(), key ? column_name(key) : ""});
-		if (kind == rows::Write::kInsertNew && IsolationIsSerializable())
-			serial_ = serial_table(table, user, target_->form.key_column);
+		if (kind != rows::Write::kInsertNew || !remembers_reads())
+			return;
+		reads_ = read_table(table, user, target_->form.key_column);
+		serial_ = IsolationIsSerializable() ? serial_table(table, user, target_->form.key_column) : nullptr;
+		count_serial_scan();
 	}
 
 	/* A join may bring a point several times. As in a table, only the first time counts. */
@@ -153,9 +157,13 @@ private:
 		if (const std::optional<PointState> written = WrittenPoints(target_->remote, InvalidCommandId).state_of(point))
 			return written->kind != rows::Write::kDelete;
 		StoredVersions stored(target_->remote, target_->form.key_column, {&point.id, 1}, serial_);
-		for (StoredVersion found{}; stored.next(&found);)
-			if (found.point == point)
+		StoredVersion found{};
+		while (stored.next(&found))
+			if (found.point == point) {
+				if (reads_)
+					note_target(reads_, found, end_of_noted_answers());
 				return true;
+			}
 		return false;
 	}
 
@@ -198,7 +206,8 @@ private:
 	SpecialColumns special_;
 	MemoryContext memory_;
 	const WriteTarget *target_ = nullptr;
-	const SerialTable *serial_ = nullptr; /* whether a point exists is a read */
+	ReadTable *reads_ = nullptr;
+	SerialTable *serial_ = nullptr; /* whether a point exists is a read */
 	List *columns_ = NIL;
 	AttrNumber read_[std::size(kReadColumnNames)] = {};
 	HTAB *changed_ = nullptr;

@@ -178,7 +178,8 @@ void RemoteRead::fetch(rows::Read kind)
 	}
 	if (reply.sqlstate == 0 && request_.serial)
 		note_answer(request_.serial, {"POST", path_, message_.bytes()},
-					kind == rows::Read::kGroups ? request_.additions.count : request_.columns->count(), reply.body);
+					kind == rows::Read::kGroups ? request_.additions.count : request_.columns->count(),
+					kind == rows::Read::kGroups || kind == rows::Read::kCount, reply.body);
 	MemoryContextSwitchTo(before);
 	if (reply.sqlstate != 0 && request_.needs.is_new && reply.body.ends_with(rows::kUnknownVersion)) {
 		if (kind == rows::Read::kTextCounts)
@@ -317,7 +318,7 @@ void RemoteRead::sort_all()
 /* ---- versions ---- */
 
 StoredVersions::StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids,
-							   const SerialTable *serial)
+							   SerialTable *serial)
 {
 	columns_.add("version", "bigint");
 	if (!key_column.empty())

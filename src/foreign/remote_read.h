@@ -55,7 +55,7 @@ struct ReadRequest {
 	rows::Direction direction{};
 	bool sorted_above = false; /* a node above puts late rows in their places (search/plan/late_rows.h) */
 	ReadCounters *counters = nullptr;
-	const SerialTable *serial = nullptr; /* then serial_reads.h notes the answers */
+	SerialTable *serial = nullptr; /* then serial_reads.h notes the answers */
 
 	static constexpr uint64 kUsualLimit = 256;
 };
@@ -118,7 +118,7 @@ struct StoredVersion {
 class StoredVersions {
 public:
 	StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids,
-				   const SerialTable *serial = nullptr);
+				   SerialTable *serial = nullptr);
 	bool next(StoredVersion *found);
 
 	/* All that are left, by their rank(), in the current memory context. */

@@ -200,8 +200,7 @@ private:
 	{
 		reads_ = read_table(plan_.table, plan_.user, key_column());
 		is_target_ = ExecRelationIsTargetRelation(node_->ss.ps.state, scan_->scan.scanrelid);
-		if (IsolationIsSerializable())
-			serial_ = serial_table(plan_.table, plan_.user, key_column());
+		serial_ = serial_table(plan_.table, plan_.user, key_column());
 	}
 
 	bool is_search() const { return plan_.kind == rows::Read::kNearest; }
@@ -214,7 +213,18 @@ private:
 		confirm_named_ids(reads_, ids);
 	}
 
-	/* A pending insert has no version. An updated or deleted row carries its own. */
+	/* Below SERIALIZABLE, the versions of named ids tell all that an answer could. */
+	void remember_request(ReadRequest *request)
+	{
+		count_serial_scan();
+		pass_start_ = end_of_noted_answers();
+		if (request->ids)
+			remember_ids(*request->ids);
+		if (!is_search() && (!request->ids || IsolationIsSerializable()))
+			request->serial = serial_;
+	}
+
+	/* A pending insert has no version. */
 	void remember_row(const RemoteRow &row) const
 	{
 		const rows::Field version = row.field(version_place_), key = key_ ? row.field(key_place_) : std::nullopt;
@@ -223,9 +233,9 @@ private:
 		const StoredVersion seen = {{row.name.id, key}, version_in(*version), row.stamp};
 		if (locks_)
 			lock_row(locks_, seen, key);
-		if (reads_ && !is_target_)
-			note_read(reads_, seen);
-		if (serial_ && is_search())
+		if (reads_)
+			(is_target_ ? note_target : note_read)(reads_, seen, pass_start_);
+		if (serial_ && is_search() && IsolationIsSerializable())
 			note_found(serial_, seen);
 	}
 
@@ -289,8 +299,7 @@ private:
 							   .needs = plan_.needs,
 							   .direction = plan_.direction,
 							   .sorted_above = plan_.sorted_above,
-							   .counters = &counters_,
-							   .serial = is_search() ? nullptr : serial_};
+							   .counters = &counters_};
 		add_trees(&request);
 		request.additions.count = groups_ ? groups_->fields() : 0;
 		if (plan_.kind == rows::Read::kFirst && request.limit == rows::kMaxLimit) {
@@ -321,8 +330,8 @@ private:
 	{
 		MemoryContext before = MemoryContextSwitchTo(memory_);
 		ReadRequest request = new_request();
-		if (reads_ && request.ids)
-			remember_ids(*request.ids);
+		if (reads_)
+			remember_request(&request);
 		if (const WrittenPoints written(table_, node_->ss.ps.state->es_snapshot->curcid); !written.is_empty())
 			own_ = candidates::create<OwnRows>(written, own_row_test(), &request);
 		read_ = candidates::create<RemoteRead>(request);
@@ -390,6 +399,7 @@ private:
 	RemoteRead *read_ = nullptr;
 	OwnRows *own_ = nullptr;
 	LockedTable *locks_ = nullptr;
+	int64 pass_start_ = 0; /* a moment of serial_reads.h */
 };
 
 RemoteScan *scan_of(const ForeignScanState *node)

@@ -1,12 +1,15 @@
 /*
- * serial_reads.h: the requests by which a SERIALIZABLE transaction has read, with digests of their answers.
+ * serial_reads.h: the requests by which a transaction above READ COMMITTED has read, with digests of their answers.
  *
- * Its COMMIT repeats them while it has the turns of their collections. If all answers are the same, the whole
- * transaction could have run at that moment. That covers aggregates and new points too.
- * The requests take work_mem, and then a temporary file.
+ * A SERIALIZABLE COMMIT repeats them while it has the turns of their collections. If all answers are the same, the
+ * whole transaction could have run at that moment. That covers aggregates and new points too.
+ *
+ * REPEATABLE READ relies on first_reads.h, which knows only the points that a read has returned. So its COMMIT repeats
+ * the requests that came before the first read of an overwritten point, and looks only for that point's effect.
  *
  * A repeated search may find other points although nothing has changed. So the versions of its points are read again
- * instead, and each takes about 70 bytes. All reads outlast a rollback to a savepoint.
+ * instead, and each takes about 70 bytes. The requests take work_mem, and then a temporary file. All reads outlast a
+ * rollback to a savepoint.
  */
 #pragma once
 
@@ -18,18 +21,33 @@ namespace vecext::foreign {
 
 struct SerialTable;
 
-/* For each scan. Valid until the transaction ends. `key_column` is empty for none. */
+/* Valid until the transaction ends. `key_column` is empty for none. */
 SerialTable *serial_table(Oid table, Oid user, std::string_view key_column);
 
 /* Each row of the answer has so many fields. */
-void note_answer(const SerialTable *table, const Request &request, int fields, std::string_view answer);
+void note_answer(SerialTable *table, const Request &request, int fields, bool is_aggregate, std::string_view answer);
+
+/* A moment of the transaction. It grows with each noted answer, and is 0 before the first. */
+int64 end_of_noted_answers();
 
 /* For a point that a search has returned. */
 void note_found(SerialTable *table, const StoredVersion &seen);
 
-int serial_scans(); /* of this transaction */
+/* Each start or restart of a scan counts. */
+void count_serial_scan();
+int serial_scans();
 
-/* ---- for commit.h and transaction.h ---- */
+/* ---- REPEATABLE READ, for commit.h ---- */
+
+/* `first_read` is the moment when the transaction began to read the point. False if no answer of its
+ * collection came before that. */
+bool note_overwritten(const RemoteTable &table, const IdBytes &id, int64 first_read);
+
+/* Raises 40001 if an earlier answer has changed, and one of those points may be the cause. An aggregate does not show
+ * which point has changed it, so there each one that is stored counts. */
+void repeat_reads_before_overwrites();
+
+/* ---- SERIALIZABLE, for commit.h and transaction.h; at other levels they do nothing ---- */
 
 /* Names the collections to reservations.h. */
 void want_turns_of_reads();
@@ -45,6 +63,7 @@ void declare_unreserved_reads();
 /* Raises 40001 if an answer has changed. */
 void repeat_serial_reads();
 
+/* At all levels. */
 void end_serial_reads(bool is_abort);
 
 } /* namespace vecext::foreign */

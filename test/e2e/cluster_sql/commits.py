@@ -65,6 +65,16 @@ def book(sql, draw, schema, level, account, token, amount):
         same(sql(f"UPDATE {table} SET payload = payload || {change} WHERE id = {point}"), 1)
         return
     where = draw.choice((f"id = {point}", f"id::text = '{point}'"))
+    if not locks and draw.random() < 0.3:  # the shards aggregate this, so the session never sees the point
+        n = sql.one(f"SELECT max(payload['n']::int) FROM {table} WHERE id > {point - 1} AND id < {point + 1}")
+        same(
+            sql(
+                f"UPDATE {table} SET payload = payload || %s WHERE id = {point}",
+                Jsonb({"n": n + amount, token: amount}),
+            ),
+            1,
+        )
+        return
     payload = sql.one(f"SELECT payload FROM {table} WHERE {where} {'FOR UPDATE' * locks}")
     saves = (
         f"UPDATE {table} SET payload = %s WHERE id = {point}",
@@ -203,6 +213,16 @@ def test_a_write_fails_if_its_point_has_changed_since_the_first_read(servers, pa
             ("payload FROM {}", ADD.format(table, 1), f"DELETE FROM {table} WHERE payload ? 'n'"),
             ("payload FROM {}", f"DELETE FROM {table} WHERE id = 2", ADD.format(table, 2)),
             ("payload FROM {} WHERE id = 7", insert(7), insert(7)),
+            ("sum(payload['n']::int) FROM {}", ADD.format(table, 1), ADD.format(table, 1)),
+            ("DISTINCT payload['n'] FROM {} WHERE payload['n'] = '1'", ADD.format(table, 5), ADD.format(table, 5)),
+            ("FROM {} WHERE payload['n'] = '1'", ADD.format(table, 0), ADD.format(table, 0)),
+            ("count(*) FROM {}", insert(9), insert(9)),
+            (f"1; DELETE FROM {table} WHERE payload ? 'n'", ADD.format(table, 0), ADD.format(table, 0)),
+            (
+                f"1; {insert(1)} ON CONFLICT DO NOTHING".replace(table, "banks" + table[-5:]),
+                ADD.format(table, 1),
+                insert(1),
+            ),
         ):
             sql(f"BEGIN ISOLATION LEVEL {level}; SAVEPOINT s; SELECT {read.format(table)}; ROLLBACK TO s")
             other(rival)
@@ -212,6 +232,33 @@ def test_a_write_fails_if_its_point_has_changed_since_the_first_read(servers, pa
         other(ADD.format(table, 4))
         sql(f"{ADD.format(table, 3)}; {insert(8)}; COMMIT")
         same(other(f"SELECT payload FROM {table} WHERE id IN (3, 8) ORDER BY id"), [({"n": 1},), ({},)])
+
+
+def test_repeatable_read_lets_a_write_pass_the_changes_of_other_points(servers, pair):
+    sql, other = pair
+    for table in TABLES:
+        for read, write in (
+            ("payload FROM {} WHERE payload['n'] = '1'", ADD.format(table, 2)),
+            ("payload FROM {} WHERE payload['n'] = '0'", ADD.format(table, 2)),
+            ("payload FROM {0} WHERE id = 2; SELECT sum(payload['n']::int) FROM {0}", ADD.format(table, 2)),
+            ("sum(payload['n']::int) FROM {}", f"INSERT INTO {table} (id, payload) VALUES (7, '{{\"n\": 1}}')"),
+        ):
+            open_accounts(servers[0])
+            sql(f"BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT {read.format(table)}")
+            other(ADD.format(table, 1))
+            sql(f"{write}; COMMIT")
+            same(other.one(f"SELECT sum(payload['n']::int) FROM {table}"), 2, read)
+
+
+def test_serializable_checks_each_pass_of_a_scan_and_reads_after_read_only(pair):
+    (sql, other), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    points = "SELECT (SELECT payload FROM banks.east WHERE id = i) FROM generate_series(1, 2) i"
+    sql(f"{begin}; DECLARE points CURSOR FOR {points}; FETCH points")
+    other(ADD.format("banks.east", "1, 2"))
+    sql.refuses("40001", "FETCH points; COMMIT")
+    sql(f"{begin}; {ADD.format('banks.west', 1)}; SET TRANSACTION READ ONLY; TABLE banks.east")
+    other(f"{begin}; TABLE banks.west; {ADD.format('banks.east', 1)}; COMMIT")
+    sql.refuses("40001", "COMMIT")
 
 
 def test_only_serializable_refuses_write_skew(pair):
