@@ -145,16 +145,19 @@ reload vecext_test.pause_at none
 layout rounded
 long_pause="-c vecext_test.pause_of_load=60000"
 hnsw_table 0 "ef_construction = 32"
-PGOPTIONS=$long_pause insert 1 5200
+PGOPTIONS=$long_pause insert 1 4200
+becomes t "the first rows of a load are merged, which fixes the centre" stats "pending_rows < 4096"
+sql "$by_hand" >/dev/null
+PGOPTIONS=$long_pause insert 4201 9400
 sleep 1 # nothing shows that no worker comes
-is "$(stats pending_rows)" 5200 "the rows of a load stay pending beyond the limit"
+is "$(stats pending_rows)" 5200 "later ones stay pending beyond the limit"
 sql "SET enable_sort = off; SELECT id FROM items ORDER BY v <-> new_value(1) LIMIT 10" >/dev/null
 becomes t "until a search meets them" stats "pending_rows < 4096"
-hnsw_table 0 "ef_construction = 32"
-insert 1 4200
+sql "$by_hand" >/dev/null
+insert 9401 13600
 becomes t "or the load pauses" stats "pending_rows < 4096"
-hnsw_table 0 "ef_construction = 32"
-PGOPTIONS="$long_pause -c maintenance_work_mem=4MB" insert 1 5200
+sql "$by_hand" >/dev/null
+PGOPTIONS="$long_pause -c maintenance_work_mem=4MB" insert 13601 17800
 becomes t "or a plan could hold no more" stats "pending_rows < 4096"
 hnsw_clean "after a load"
 

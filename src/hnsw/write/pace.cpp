@@ -1,6 +1,8 @@
 /*
  * pace.cpp: see pace.h.
  */
+#include <utility>
+
 #include "hnsw/write/pace.h"
 
 extern "C" {
@@ -103,11 +105,13 @@ bool may_have_standby()
 
 } /* namespace */
 
-/* Where nodes get copies of the pending values, the file would keep the room of the backlog. */
+/* The first merge fixes the centre. Searches cannot use the codes of the rows that came before it, so those are merged
+ * at once. Where nodes get copies of the pending values, the file would keep the room of the backlog. */
 bool gathers_rows(Relation index, const MetaPage &meta, uint64 pending)
 {
 	if (options_of(index).pending_limit != kPendingLimitAuto || !meta.format.values_apart() ||
-		waits_for_codes(meta, 1) || is_being_searched(index) || may_have_standby())
+		std::cmp_less(meta.state.node_count, option_pending_limit(index, true)) || is_being_searched(index) ||
+		may_have_standby())
 		return false;
 	const uint64 goal = rows_worth_a_plan(index, meta, *cached_handle(index, meta), most_pending(index, meta) / 2);
 	return pending < goal || (goal > 0 && pages::is_held_by_another(index, kBulkMergeLock));
