@@ -83,7 +83,7 @@ def remote_retrieve(build: Build, workload: Workload, with_vector: bool, coding:
     headers = {"content-type": "application/json", "accept-encoding": coding, "x-forwarded-for": "192.0.2.1"}
 
     def send(i: int) -> bytes:
-        body = json.dumps({"ids": workload.ids[i], "with_vector": with_vector})
+        body = json.dumps({"ids": workload.ids[i], "with_payload": True, "with_vector": with_vector})
         connection.request("POST", "/collections/c/points", body, headers)
         answer = connection.getresponse()
         if answer.status != 200 or answer.getheader("content-encoding", "identity") != coding:
