@@ -319,11 +319,11 @@ void check_snapshot_of_writes(SentRows sent)
 	check();
 }
 
-/* Under REPEATABLE READ. False if the transaction has read each point before any request that could have missed it. */
+/* False if the transaction has read each point before any request that could have missed it. */
 bool note_overwritten_points(SentRows sent)
 {
 	bool has_late_point = false;
-	if (!IsolationIsSerializable() && end_of_noted_answers() > 0)
+	if (end_of_noted_answers() > 0)
 		for_each_sent_row(sent, [&](const PendingRow &row) {
 			const int64 moment = first_read_of(row.target->remote, {row.id, row.key}).moment;
 			has_late_point = note_overwritten(row.target->remote, row.id, moment) || has_late_point;
@@ -359,8 +359,6 @@ void reserve_check_and_send()
 	check_row_locks();
 	if (has_snapshot)
 		check_snapshot_of_writes(sent);
-	if (has_late_points)
-		repeat_reads_before_overwrites();
 	declare_unreserved_reads();
 	repeat_serial_reads();
 	/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */

@@ -17,6 +17,7 @@ extern "C" {
 #include "foreign/serial_reads.h"
 #include "foreign/transaction.h"
 #include "pg/arena.h"
+#include "pg/settings.h"
 
 namespace vecext::foreign {
 
@@ -98,9 +99,11 @@ void require_as_read(const ReadTable &table, const IdBytes &id, std::span<const 
 
 } /* namespace */
 
+/* A savepoint's READ ONLY ends with it. */
 bool remembers_reads()
 {
-	return IsolationUsesXactSnapshot() && (!XactReadOnly || end_of_pending_rows() > 0);
+	return IsolationUsesXactSnapshot() &&
+		   (!XactReadOnly || end_of_pending_rows() > 0 || pg::was_off_in_outer_level("transaction_read_only"));
 }
 
 ReadTable *read_table(Oid table, Oid user, std::string_view key_column)

@@ -178,8 +178,8 @@ void RemoteRead::fetch(rows::Read kind)
 	}
 	if (reply.sqlstate == 0 && request_.serial)
 		note_answer(request_.serial, {"POST", path_, message_.bytes()},
-					kind == rows::Read::kGroups ? request_.additions.count : request_.columns->count(),
-					kind == rows::Read::kGroups || kind == rows::Read::kCount, reply.body);
+					kind == rows::Read::kGroups ? request_.additions.count : request_.columns->count(), request_.kind,
+					reply.body);
 	MemoryContextSwitchTo(before);
 	if (reply.sqlstate != 0 && request_.needs.is_new && reply.body.ends_with(rows::kUnknownVersion)) {
 		if (kind == rows::Read::kTextCounts)

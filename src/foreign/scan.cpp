@@ -220,7 +220,7 @@ private:
 		pass_start_ = end_of_noted_answers();
 		if (request->ids)
 			remember_ids(*request->ids);
-		if (!is_search() && (!request->ids || IsolationIsSerializable()))
+		if (!request->ids || IsolationIsSerializable())
 			request->serial = serial_;
 	}
 

@@ -33,7 +33,7 @@ struct SerialTable {
 	RemoteTable remote;
 	std::string_view key_column;
 	ArenaVector<StoredVersion> found; /* by searches */
-	int64 first_answer;               /* its place in the log */
+	int64 first_answer;               /* the place in the log of the first that need not stay */
 	ArenaVector<LatePoint> late;
 	int64 end_of_doubt; /* the latest first read of those */
 	SerialTable *next;
@@ -49,6 +49,7 @@ struct LoggedRead {
 	uint64 digest;
 	int fields, bytes;
 	bool is_aggregate;
+	bool must_stay; /* any change counts, whatever the transaction writes */
 };
 
 /* All in TopTransactionContext. */
@@ -96,14 +97,14 @@ int64 repeat_read_at(int64 place)
 	LoggedRead read{};
 	serial.log.read(place, reinterpret_cast<char *>(&read), sizeof(read));
 	const int64 start = place + static_cast<int64>(sizeof(read));
-	if (!IsolationIsSerializable() && place >= read.table->end_of_doubt)
+	if (!read.must_stay && place >= read.table->end_of_doubt)
 		return start + read.bytes;
 	char *path = static_cast<char *>(palloc(read.bytes));
 	serial.log.read(start, path, read.bytes);
 	const Request request = {"POST", path, std::string_view(path, read.bytes).substr(strlen(path) + 1)};
 	const std::string_view answer = send_request(read.table->remote.endpoint, request);
 	if (digest_of_answer(answer, read.fields) != read.digest &&
-		(IsolationIsSerializable() || read.is_aggregate || has_late_point(read, place, answer)))
+		(read.must_stay || read.is_aggregate || has_late_point(read, place, answer)))
 		refuse_changed_read(*read.table);
 	return start + read.bytes;
 }
@@ -135,10 +136,13 @@ template <class Work> void run_step(const Work &work)
 	MemoryContextDelete(memory);
 }
 
-void repeat_logged_reads()
+void drop_absent_late_points(SerialTable *table)
 {
-	for (int64 place = 0; place < serial.log.size();)
-		run_step([&] { place = repeat_read_at(place); });
+	std::ranges::sort(table->late, {}, &LatePoint::id);
+	size_t kept = 0;
+	for (size_t first = 0; first < table->late.size(); first += kPointsAtOnce)
+		run_step([&] { keep_stored_late_points(table, first, &kept); });
+	table->late.resize(kept);
 }
 
 /* The tables whose reads must all stay as they were. */
@@ -179,13 +183,16 @@ SerialTable *serial_table(Oid table, Oid user, std::string_view key_column)
 	return serial.tables;
 }
 
-void note_answer(SerialTable *table, const Request &request, int fields, bool is_aggregate, std::string_view answer)
+void note_answer(SerialTable *table, const Request &request, int fields, rows::Read kind, std::string_view answer)
 {
-	table->first_answer = Min(table->first_answer, serial.log.size());
+	const bool is_aggregate = kind == rows::Read::kGroups || kind == rows::Read::kCount;
+	const bool must_stay = IsolationIsSerializable() && kind != rows::Read::kNearest;
+	if (!must_stay)
+		table->first_answer = Min(table->first_answer, serial.log.size());
 	const Message sent;
 	sent.append(request.path, strlen(request.path) + 1);
 	sent.append(request.body);
-	const LoggedRead head = {table, digest_of_answer(answer, fields), fields, sent.text->len, is_aggregate};
+	const LoggedRead head = {table, digest_of_answer(answer, fields), fields, sent.text->len, is_aggregate, must_stay};
 	serial.log.append({reinterpret_cast<const char *>(&head), sizeof(head)}, sent.bytes());
 	serial.has_read = true;
 }
@@ -210,18 +217,6 @@ bool note_overwritten(const RemoteTable &table, const IdBytes &id, int64 first_r
 			is_late = true;
 		}
 	return is_late;
-}
-
-void repeat_reads_before_overwrites()
-{
-	for (SerialTable *table = serial.tables; table; table = table->next) {
-		std::ranges::sort(table->late, {}, &LatePoint::id);
-		size_t kept = 0;
-		for (size_t first = 0; first < table->late.size(); first += kPointsAtOnce)
-			run_step([&] { keep_stored_late_points(table, first, &kept); });
-		table->late.resize(kept);
-	}
-	repeat_logged_reads();
 }
 
 void count_serial_scan()
@@ -259,8 +254,10 @@ void declare_unreserved_reads()
 
 void repeat_serial_reads()
 {
-	if (IsolationIsSerializable())
-		repeat_logged_reads();
+	for (SerialTable *table = serial.tables; table; table = table->next)
+		drop_absent_late_points(table);
+	for (int64 place = 0; place < serial.log.size();)
+		run_step([&] { place = repeat_read_at(place); });
 	for (const SerialTable *table = serializable_tables(); table; table = table->next)
 		for (size_t first = 0; first < table->found.size(); first += kPointsAtOnce)
 			run_step([&] {

@@ -7,9 +7,9 @@
  * REPEATABLE READ relies on first_reads.h, which knows only the points that a read has returned. So its COMMIT repeats
  * the requests that came before the first read of an overwritten point, and looks only for that point's effect.
  *
- * A repeated search may find other points although nothing has changed. So the versions of its points are read again
- * instead, and each takes about 70 bytes. The requests take work_mem, and then a temporary file. All reads outlast a
- * rollback to a savepoint.
+ * A repeated search may find other points although nothing has changed. So SERIALIZABLE treats it in that second way,
+ * and also reads the versions of its points again. Each takes about 70 bytes. The requests take work_mem, and then a
+ * temporary file. All reads outlast a rollback to a savepoint.
  */
 #pragma once
 
@@ -25,7 +25,7 @@ struct SerialTable;
 SerialTable *serial_table(Oid table, Oid user, std::string_view key_column);
 
 /* Each row of the answer has so many fields. */
-void note_answer(SerialTable *table, const Request &request, int fields, bool is_aggregate, std::string_view answer);
+void note_answer(SerialTable *table, const Request &request, int fields, rows::Read kind, std::string_view answer);
 
 /* A moment of the transaction. It grows with each noted answer, and is 0 before the first. */
 int64 end_of_noted_answers();
@@ -37,17 +37,13 @@ void note_found(SerialTable *table, const StoredVersion &seen);
 void count_serial_scan();
 int serial_scans();
 
-/* ---- REPEATABLE READ, for commit.h ---- */
+/* ---- for commit.h and transaction.h ---- */
 
-/* `first_read` is the moment when the transaction began to read the point. False if no answer of its
- * collection came before that. */
+/* `first_read` is the moment when the transaction began to read the point. True if the commit must look for the
+ * point's effect on an earlier answer. */
 bool note_overwritten(const RemoteTable &table, const IdBytes &id, int64 first_read);
 
-/* Raises 40001 if an earlier answer has changed, and one of those points may be the cause. An aggregate does not show
- * which point has changed it, so there each one that is stored counts. */
-void repeat_reads_before_overwrites();
-
-/* ---- SERIALIZABLE, for commit.h and transaction.h; at other levels they do nothing ---- */
+/* The next three do nothing below SERIALIZABLE. */
 
 /* Names the collections to reservations.h. */
 void want_turns_of_reads();
@@ -60,10 +56,10 @@ void await_turns_of_reads();
  * before the repetition (serial_commits.h). */
 void declare_unreserved_reads();
 
-/* Raises 40001 if an answer has changed. */
+/* Raises 40001 if an answer has changed in a way that counts. An aggregate does not show which point has changed it,
+ * so there each overwritten one that is stored counts. */
 void repeat_serial_reads();
 
-/* At all levels. */
 void end_serial_reads(bool is_abort);
 
 } /* namespace vecext::foreign */

@@ -111,6 +111,14 @@ bool is_set_explicitly(const char *name)
 	return find_setting(get_guc_variables, name)->source != PGC_S_DEFAULT;
 }
 
+bool was_off_in_outer_level(const char *name)
+{
+	for (const GucStack *change = find_setting(get_guc_variables, name)->stack; change; change = change->prev)
+		if (change->nest_level > 1 && !change->prior.val.boolval)
+			return true;
+	return false;
+}
+
 /* A placeholder must pass its value on, and is replaced without a sort. */
 const char *interim_setting_name(const char *name)
 {

@@ -13,6 +13,9 @@ void define_settings();
 /* Whether anybody has set a defined setting, even to its default value. */
 bool is_set_explicitly(const char *name);
 
+/* Whether a Boolean setting was off when one of the open savepoints or functions changed it. */
+bool was_off_in_outer_level(const char *name);
+
 /* The two steps of define_setting(). The first returns `name` itself if no second one is needed. */
 const char *interim_setting_name(const char *name);
 void rename_interim_setting(const char *name);

@@ -23,6 +23,7 @@ from tap import in_long_run, same
 BANKS = {"east": {"shard_number": 3}, "west": {"shard_number": 2, "replication_factor": 3}}  # each peer has all of west
 ACCOUNTS = [(bank, point) for bank in BANKS for point in range(6)]
 SCHEMAS = ("qdrant", "banks")  # of the views, and of foreign tables
+NEAREST = "ORDER BY vector <#> '[1,0,0,0]' LIMIT 1"
 LEVELS = ("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")
 TABLES = [f"{schema}.{bank}" for schema in SCHEMAS for bank in BANKS]
 ADD = "UPDATE {} SET payload = payload || jsonb_build_object('n', payload['n']::int + 1) WHERE id IN ({})"
@@ -205,9 +206,15 @@ def test_a_version_never_repeats(servers, pair):
 def test_a_write_fails_if_its_point_has_changed_since_the_first_read(servers, pair, level):
     sql, other = pair
     for table in TABLES:
-        open_accounts(servers[0])
+        open_accounts(servers[0], with_vectors=True)
         insert = f"INSERT INTO {table} (id) VALUES ({{}})".format
         for read, rival, write in (
+            (f"FROM {{}} WHERE id > 3 AND payload['n'] = '1' {NEAREST}", ADD.format(table, 4), ADD.format(table, 4)),
+            (
+                "1; SAVEPOINT r; SET TRANSACTION READ ONLY; TABLE {}; RELEASE r",
+                ADD.format(table, 4),
+                ADD.format(table, 4),
+            ),
             ("payload FROM {}", ADD.format(table, 1), ADD.format(table, 1)),
             ("max(payload['n']::int) FROM {} WHERE id = 1", ADD.format(table, 1), insert(1)),
             ("payload FROM {}", ADD.format(table, 1), f"DELETE FROM {table} WHERE payload ? 'n'"),
