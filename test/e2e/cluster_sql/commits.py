@@ -241,20 +241,37 @@ def test_a_write_fails_if_its_point_has_changed_since_the_first_read(servers, pa
         same(other(f"SELECT payload FROM {table} WHERE id IN (3, 8) ORDER BY id"), [({"n": 1},), ({},)])
 
 
-def test_repeatable_read_lets_a_write_pass_the_changes_of_other_points(servers, pair):
+def random_read(draw, table):
+    """Returns the statement, and whether the shards aggregate it."""
+    where = draw.choice(("true", "id = 1", "id IN (1, 2, 7)", "id > 1", "payload['n'] = '0'", "payload['n'] = '1'"))
+    if is_aggregate := draw.random() < 0.3:
+        outputs, ending = draw.choice(("count(*)", "sum(payload['n']::int)", "DISTINCT payload['n']")), "ORDER BY 1"
+    else:
+        outputs, ending = "id, payload", draw.choice(("ORDER BY id", "ORDER BY payload['n'] DESC, id LIMIT 2", NEAREST))
+    return f"SELECT {outputs} FROM {table} WHERE {where} {ending}", is_aggregate
+
+
+def test_random_writes_fail_if_their_point_has_changed_an_earlier_result(servers, pair, seeds):
+    """Under REPEATABLE READ. The change of another point fails a write only behind an aggregate."""
     sql, other = pair
-    for table in TABLES:
-        for read, write in (
-            ("payload FROM {} WHERE payload['n'] = '1'", ADD.format(table, 2)),
-            ("payload FROM {} WHERE payload['n'] = '0'", ADD.format(table, 2)),
-            ("payload FROM {0} WHERE id = 2; SELECT sum(payload['n']::int) FROM {0}", ADD.format(table, 2)),
-            ("sum(payload['n']::int) FROM {}", f"INSERT INTO {table} (id, payload) VALUES (7, '{{\"n\": 1}}')"),
-        ):
-            open_accounts(servers[0])
-            sql(f"BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT {read.format(table)}")
-            other(ADD.format(table, 1))
+    for seed, turn in itertools.product(seeds, range(40)):
+        draw = random.Random(f"{seed} {turn}")
+        open_accounts(servers[0], with_vectors=True)
+        table, (changed, written) = draw.choice(TABLES), draw.choices((1, 1, 2, 7), k=2)
+        upsert = f"INSERT INTO {table} (id, payload, vector) VALUES ({{}}, '{{{{\"n\": 1}}}}', '[9,0,0,0]')".format
+        reads = [random_read(draw, table) for _ in range(draw.randrange(1, 4))]
+        sql("BEGIN ISOLATION LEVEL REPEATABLE READ")
+        results = [sql(read) for read, _ in reads]
+        other(upsert(changed))
+        has_altered = results != [other(read) for read, _ in reads]
+        write = upsert(written) if written == 7 or draw.random() < 0.5 else ADD.format(table, written)
+        try:
             sql(f"{write}; COMMIT")
-            same(other.one(f"SELECT sum(payload['n']::int) FROM {table}"), 2, read)
+            assert changed != written or not has_altered, f"seed {seed}, turn {turn}: {reads}, {write} commits"
+        except psycopg.errors.SerializationFailure:
+            sql("ROLLBACK")
+            is_excused = changed == written or (written != 7 and any(is_aggregate for _, is_aggregate in reads))
+            assert is_excused, f"seed {seed}, turn {turn}: {reads}, {write} fails"
 
 
 def test_serializable_checks_each_pass_of_a_scan_and_reads_after_read_only(pair):
