@@ -170,7 +170,7 @@ def indexes(browser, node):
     browser.sees("The index has no curve yet")
     node.measure_recall("products")
     browser.click("Refresh")
-    browser.sees("A default search uses hnsw_ef 100")
+    browser.sees("A default search uses hnsw_ef 40 ")
     curve = node.get("/collections/products/inspect/indexes")["replicas"][0]["indexes"][0]["recall"]["curve"]
     tap.same(browser.run("return document.querySelectorAll('.curve [data-limit] circle').length"), len(curve))
     browser.click("Measure")
