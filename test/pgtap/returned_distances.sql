@@ -3,6 +3,7 @@
 SELECT no_plan();
 
 DO 'BEGIN PERFORM setseed(0.25); END';
+SET effective_io_concurrency = 0; -- PostgreSQL 18 counts the buffers that it reads ahead
 SET max_parallel_maintenance_workers = 0;
 SET jit = off;
 CREATE FUNCTION noise() RETURNS vector
