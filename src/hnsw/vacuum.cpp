@@ -4,8 +4,8 @@
  * Under kGraphLock, so that nobody else changes the graph:
  *
  *   1. remove: every page is read; dead rows leave their nodes and pending
- *      entries. Nodes without rows become "deleted": still part of the graph, no
- *      longer results.
+ *      entries, and the entries' values are freed. Nodes without rows become
+ *      "deleted": still part of the graph, no longer results.
  *   2. repair: every live record with an edge to a deleted node gets others in its
  *      place (graph_repair.h). The entry point moves to a live node. Then what has
  *      lost its way in or out is linked again (connect.h).
@@ -75,6 +75,7 @@ struct Vacuum {
 	uint64 left_pending;           /* rows after the last merge beside the repair */
 	bool noted;                    /* in the metapage: there are deleted nodes */
 	Remainder remainder;           /* set when pass 2 begins */
+	ValueRef *values;              /* of one page, to be freed */
 	EdgeWriter writer;
 	pages::BufferReuse *reuse;
 };
@@ -185,14 +186,17 @@ bool is_searched(const PendingEntry *entry)
 	return entry->state == PendingState::kPending || entry->state == PendingState::kWritten;
 }
 
-void remove_from_pending_page(Vacuum &vacuum, Buffer buffer)
+/* Returns how many values it has put into vacuum.values. The caller frees them when the page is unlocked. The merge
+ * would do that too, but it waits while the disk is full. */
+uint32 remove_from_pending_page(Vacuum &vacuum, Buffer buffer)
 {
 	LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
 	LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
 	Page old = BufferGetPage(buffer);
 	if (!is_page_of_kind(old, PageKind::kPending))
-		return;
+		return 0;
 	const IndexFormat &format = vacuum.handle->format;
+	uint32 value_count = 0;
 	const uint32 count = Min(pending_header(old)->count, pending_capacity(format));
 	PageChange change(vacuum.index, false);
 	Page page = change.edit(buffer);
@@ -205,10 +209,17 @@ void remove_from_pending_page(Vacuum &vacuum, Buffer buffer)
 			continue;
 		}
 		/* A written entry's row is a row of its node, too, and counted there. */
-		vacuum.stats->tuples_removed += entry->state == PendingState::kPending;
-		entry->state = entry->state == PendingState::kWritten ? PendingState::kMerged : PendingState::kDead;
+		if (entry->state == PendingState::kWritten) {
+			entry->state = PendingState::kMerged;
+			continue;
+		}
+		vacuum.stats->tuples_removed++;
+		vacuum.values[value_count++] = {entry->value_block, entry->value_item};
+		entry->state = PendingState::kDead;
+		entry->value_taken = 1;
 	}
 	change.finish();
+	return value_count;
 }
 
 /* Marks the record `id` above the deleted record `below` deleted, too; returns the
@@ -300,13 +311,15 @@ void remove_rows(Vacuum &vacuum)
 		if (!is_node_page(page))
 			vacuum.without_nodes.add(block);
 		const bool free = PageIsNew(page) || is_page_of_kind(page, PageKind::kFree);
+		uint32 dead_values = 0;
 		if (is_page_of_kind(page, PageKind::kNode))
 			remove_from_node_page(vacuum, buffer, block);
 		else if (is_page_of_kind(page, PageKind::kUpper))
 			collect_deleted_uppers(vacuum, page, block);
 		else if (is_page_of_kind(page, PageKind::kPending))
-			remove_from_pending_page(vacuum, buffer);
+			dead_values = remove_from_pending_page(vacuum, buffer);
 		UnlockReleaseBuffer(buffer);
+		free_values(vacuum.index, vacuum.handle->format, vacuum.values, dead_values);
 		note_deletions(vacuum);
 		if (free)
 			record_free_page(vacuum.index, block); /* a crash may have lost the note */
@@ -498,7 +511,6 @@ bool has_deleted(Vacuum &vacuum, Page page, BlockNumber block)
 void free_deleted(Vacuum &vacuum)
 {
 	begin_phase(vacuum.index, VacuumPhase::kFree, vacuum.blocks);
-	auto *values = static_cast<ValueRef *>(palloc(sizeof(ValueRef) * (BLCKSZ / sizeof(NodeHeader))));
 	for (BlockNumber block = kMetaBlock + 1; block < vacuum.blocks; block++) {
 		if (vacuum.without_nodes.contains(block))
 			continue;
@@ -506,13 +518,12 @@ void free_deleted(Vacuum &vacuum)
 		LockBuffer(buffer, BUFFER_LOCK_SHARE);
 		const bool found = has_deleted(vacuum, BufferGetPage(buffer), block);
 		LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
-		const uint32 count = found ? free_records(vacuum, buffer, block, values) : 0;
+		const uint32 count = found ? free_records(vacuum, buffer, block, vacuum.values) : 0;
 		ReleaseBuffer(buffer);
 		if (found)
 			PAUSE_POINT("page freed");
-		free_values(vacuum.index, vacuum.handle->format, values, count);
+		free_values(vacuum.index, vacuum.handle->format, vacuum.values, count);
 	}
-	pfree(values);
 }
 
 /* ---- together ---- */
@@ -540,6 +551,8 @@ IndexBulkDeleteResult *vacuum_graph(IndexVacuumInfo *info, IndexBulkDeleteResult
 	const Size ids = Size{vacuum->blocks} << vacuum->handle->format.slot_bits;
 	vacuum->deleted.init(ids);
 	vacuum->without_nodes.init(vacuum->blocks);
+	vacuum->values = static_cast<ValueRef *>(
+		palloc(sizeof(ValueRef) * (BLCKSZ / std::min(sizeof(NodeHeader), sizeof(PendingEntry)))));
 	vacuum->writer.init(index, vacuum->handle, context);
 	stats->num_index_tuples = 0;
 	stats->estimated_count = false;

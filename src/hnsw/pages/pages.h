@@ -167,7 +167,7 @@ struct PendingEntry {
 	uint32 node;        /* kWritten, kMerged: its node at level 0 */
 	float error;        /* half width of the estimate's interval per unit of |q'| */
 	float add, scale;   /* CodeFactors */
-	uint32 value_taken; /* 1: the value lies where it was, as the node's own */
+	uint32 value_taken; /* 1: it has no value to free, because its node took that or VACUUM freed it */
 };
 static_assert(sizeof(PendingEntry) == 40);
 

@@ -26,13 +26,17 @@ Inserted insert_entry(Merge &merge, uint64 number, const PendingEntry &entry, co
 	return inserted.how;
 }
 
-/* One row at least, however long it took to learn codes, unless the disk is almost full. */
+/* One row at least, however long it took to learn codes. */
 bool has_done_enough(const Merge &merge)
 {
-	constexpr uint64 kRowsPerLookAtDisk = 32;
-	if (merge.merged % kRowsPerLookAtDisk == 0 && !pages::has_room_to_merge())
-		return true;
 	return merge.merged >= merge.max_rows || (merge.merged > 0 && GetCurrentTimestamp() > merge.until);
+}
+
+/* Only live rows need room. Dropping a page of dead ones makes some. */
+bool has_room_for_row(const Merge &merge)
+{
+	constexpr uint64 kRowsPerLookAtDisk = 32;
+	return merge.merged % kRowsPerLookAtDisk != 0 || pages::has_room_to_merge();
 }
 
 /* Values that were copied into records, or whose rows died or joined another
@@ -145,8 +149,8 @@ bool merge_page(Merge &merge, BlockNumber block)
 		if (merge.lookahead != nullptr)
 			merge.lookahead->move_to(copy->header.first_number + i);
 		if (is_waiting(copy->entries[i])) {
-			/* It came after all before it had been found dead. */
-			if (merge.lacks_codes)
+			/* Without codes, it came after all before it had been found dead. */
+			if (merge.lacks_codes || !has_room_for_row(merge))
 				break;
 			if (merge_entry(merge, block, *copy, i))
 				merged++;
