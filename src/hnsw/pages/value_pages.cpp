@@ -258,6 +258,7 @@ bool copy_value(Relation index, const ValueRef &ref, const RowId *row, void *out
 	return true;
 }
 
+/* Nothing refers to the value any more, so a cancel in the middle would lose its room. */
 void free_value(Relation index, const ValueRef &ref)
 {
 	ValueRef at = ref;
@@ -285,7 +286,6 @@ void free_value(Relation index, const ValueRef &ref)
 		else
 			RecordPageWithFreeSpace(index, at.block, room);
 		at = next;
-		CHECK_FOR_INTERRUPTS();
 	}
 }
 
