@@ -394,7 +394,7 @@ uint64_t Dispatcher::rows_version() const
 std::string Dispatcher::read_rows(const std::string &name, const model::SharedRowQuery &query,
 								  const model::ReadParams &params)
 {
-	if (query->version > rows::kFirstVersion && query->version > rows_version())
+	if (query->version > rows::kFirstVersion && rows_version() == rows::kFirstVersion)
 		throw model::bad_request("A peer or its extension is too old: " + std::string(rows::kUnknownVersion));
 	return find_for_read(name, params)->read_rows(query, params);
 }

@@ -32,12 +32,19 @@ void require_intact(const rows::Reader &in)
 		malformed_rows("the message is cut short, or a number is out of range");
 }
 
-uint64_t read_version(rows::Reader &in, uint64_t newest)
+uint64_t read_version(rows::Reader &in, std::initializer_list<uint64_t> known)
 {
 	const uint64_t version = in.number();
-	if (version < rows::kFirstVersion || version > newest)
+	if (std::ranges::count(known, version) == 0)
 		malformed_rows("version " + std::to_string(version) + " is not known");
 	return version;
+}
+
+rows::Read last_read_of(uint64_t version)
+{
+	return version == rows::kFirstVersion    ? rows::Read::kCount
+		   : version == rows::kNewestVersion ? rows::Read::kTextCounts
+											 : rows::Read::kWriters;
 }
 
 template <class Enum> Enum read_kind(rows::Reader &in, Enum last)
@@ -201,7 +208,7 @@ std::vector<rows::Field> RowValue::elements() const
 RowQuery::RowQuery(std::string bytes, RecallAim recall_aim) : message(std::move(bytes)), aim(recall_aim)
 {
 	rows::Reader in(message);
-	version = read_version(in, rows::kNewestVersion);
+	version = read_version(in, {rows::kFirstVersion, rows::kNewestVersion, rows::kSnapshotVersion});
 	for (uint64_t count = in.number(rows::kMaxNodes); count > 0; count--)
 		values.push_back(read_row_value(in));
 	columns = read_columns(in);
@@ -209,7 +216,7 @@ RowQuery::RowQuery(std::string bytes, RecallAim recall_aim) : message(std::move(
 	cursor = in.field();
 	settings = {in.number(), in.number(), in.number(std::size(rows::kRescoreNames) - 1),
 				std::bit_cast<double>(in.number()), in.number(1) == 1};
-	kind = read_kind(in, version == rows::kFirstVersion ? rows::Read::kCount : rows::Read::kTextCounts);
+	kind = read_kind(in, last_read_of(version));
 	has_key = in.number(1) == 1;
 	TreeReader trees{in, values};
 	if (in.number(1) == 1)
@@ -242,7 +249,7 @@ SharedRowQuery versions_query(std::string_view ids)
 RowWrites::RowWrites(std::string_view message)
 {
 	rows::Reader in(message);
-	read_version(in, rows::kFirstVersion);
+	read_version(in, {rows::kFirstVersion});
 	kind = read_kind(in, rows::Write::kInsertNew);
 	columns = read_columns(in);
 	require_intact(in);

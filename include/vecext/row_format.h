@@ -20,7 +20,11 @@
  *   write    kFirstVersion, number Write, list of columns, and rows up to the end:
  *            field id, field shard key, number version, number stamp, a field for each column
  *
- * Peers of 0.3.0 know only version 1. Each list below tells which version a name needs.
+ *   snapshot number server, number xmax, and the numbers of the running transactions up to the end
+ *   writer   number server, number transaction
+ *
+ * Peers of 0.3.0 know only version 1, and those of 0.4.0 also version 2. Version 4 has the same parts.
+ * Each list below tells which version a name needs.
  *
  * Nothing here throws or allocates by itself.
  */
@@ -42,6 +46,10 @@ inline constexpr uint64_t kFirstVersion = 1, kNewestVersion = 2;
 /* What a server of any release says when it refuses version 2. */
 inline constexpr std::string_view kUnknownVersion = "version 2 is not known";
 
+/* Only the reads that need it have this version, so it is not announced. Version 3 is that of commit_format.h. */
+inline constexpr uint64_t kSnapshotVersion = 4;
+inline constexpr std::string_view kUnknownSnapshotVersion = "version 4 is not known";
+
 /* A description has this number for the collection behind a name, even if the key may not see that collection's name.
  * A request with another one in its URL parameter `identity` gets 40001. */
 inline uint64_t identity_of(std::string_view collection)
@@ -55,10 +63,13 @@ enum class Read : uint8_t {
 	kNearest,
 	kCount,
 	/* From version 2 on: */
-	kScanDown,  /* by descending id */
-	kFirst,     /* the first rows of each shard by the orders, not merged */
-	kGroups,    /* the groups of each shard, not merged; their keys and aggregates take the place of columns */
-	kTextCounts /* of each shard, a textquery and its textquery_counts() as texts; the values are a field and words */
+	kScanDown,   /* by descending id */
+	kFirst,      /* the first rows of each shard by the orders, not merged */
+	kGroups,     /* the groups of each shard, not merged; their keys and aggregates take the place of columns */
+	kTextCounts, /* of each shard, a textquery and its textquery_counts() as texts; the values are a field and words */
+	/* From version 4 on: */
+	kSnapshot, /* a snapshot for each shard, and no columns; only conditions on the shard key count */
+	kWriters   /* each point has its writer before the columns; the limit is for each shard */
 };
 
 /* kInsertNew fails if one of its points exists. Servers of version 1 refuse it. */

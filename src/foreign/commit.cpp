@@ -22,6 +22,7 @@ extern "C" {
 #include "foreign/reservations.h"
 #include "foreign/row_locks.h"
 #include "foreign/serial_reads.h"
+#include "foreign/shard_snapshots.h"
 #include "foreign/snapshot_reads.h"
 #include "pg/arena.h"
 
@@ -323,10 +324,11 @@ void check_snapshot_of_writes(SentRows sent)
 bool note_overwritten_points(SentRows sent)
 {
 	bool has_late_point = false;
-	if (end_of_noted_answers() > 0)
+	if (open_scans() > 0)
 		for_each_sent_row(sent, [&](const PendingRow &row) {
-			const int64 moment = first_read_of(row.target->remote, {row.id, row.key}).moment;
-			has_late_point = note_overwritten(row.target->remote, row.id, moment) || has_late_point;
+			const PointName point = {row.id, row.key};
+			const int64 moment = first_read_of(row.target->remote, point).moment;
+			has_late_point = note_overwritten(row.target->remote, point, moment) || has_late_point;
 		});
 	return has_late_point;
 }
@@ -359,6 +361,7 @@ void reserve_check_and_send()
 	check_row_locks();
 	if (has_snapshot)
 		check_snapshot_of_writes(sent);
+	check_overwritten_points();
 	declare_unreserved_reads();
 	repeat_serial_reads();
 	/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */

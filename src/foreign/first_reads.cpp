@@ -14,7 +14,7 @@ extern "C" {
 
 #include "foreign/aliases.h"
 #include "foreign/pending_writes.h"
-#include "foreign/serial_reads.h"
+#include "foreign/shard_snapshots.h"
 #include "foreign/transaction.h"
 #include "pg/arena.h"
 #include "pg/settings.h"
@@ -81,9 +81,9 @@ ReadId *enter_read_id(ReadTable *table, const IdBytes &id, int64 moment)
 void note_lookup(ReadTable *table, std::span<const IdBytes> ids, std::span<const StoredVersion> found)
 {
 	for (const StoredVersion &point : found)
-		note_read(table, point, end_of_noted_answers());
+		note_read(table, point, open_scans());
 	for (const IdBytes &id : ids)
-		if (ReadId *own = enter_read_id(table, id, end_of_noted_answers()))
+		if (ReadId *own = enter_read_id(table, id, open_scans()))
 			own->is_complete = true;
 }
 
@@ -135,17 +135,16 @@ ReadTable *read_table(Oid table, Oid user, std::string_view key_column)
 	return read_tables;
 }
 
-void note_read(ReadTable *table, const StoredVersion &seen, int64 scan_start)
+void note_read(ReadTable *table, const StoredVersion &seen, int64 moment)
 {
-	if (ReadId *own = enter_read_id(table, seen.point.id, scan_start);
-		own && !own->is_complete && !own->find(seen.point))
+	if (ReadId *own = enter_read_id(table, seen.point.id, moment); own && !own->is_complete && !own->find(seen.point))
 		own->points = new (MemoryContextAlloc(TopTransactionContext, sizeof(ReadPoint))) ReadPoint{seen, own->points};
 }
 
-void note_target(ReadTable *table, const StoredVersion &seen, int64 scan_start)
+void note_target(ReadTable *table, const StoredVersion &seen, int64 moment)
 {
 	if (!is_full(*table))
-		note_read(table, seen, scan_start);
+		note_read(table, seen, moment);
 }
 
 void note_named_ids(ReadTable *table, std::span<const IdBytes> ids)

@@ -18,11 +18,11 @@ struct ReadTable;
 /* Valid until the transaction ends. `key_column` is empty for none. Raises 25000 in a parallel worker. */
 ReadTable *read_table(Oid table, Oid user, std::string_view key_column);
 
-/* `scan_start` is a moment as serial_reads.h counts it. */
-void note_read(ReadTable *table, const StoredVersion &seen, int64 scan_start);
+/* `moment` is the number of open scans so far (shard_snapshots.h), without the one that returns the point. */
+void note_read(ReadTable *table, const StoredVersion &seen, int64 moment);
 
 /* The same for a row of an UPDATE or a DELETE. That carries its own version, so it is no loss if there is no room. */
-void note_target(ReadTable *table, const StoredVersion &seen, int64 scan_start);
+void note_target(ReadTable *table, const StoredVersion &seen, int64 moment);
 
 /* Before a scan of these ascending ids. Its rows would not tell of points that are absent, aggregated or filtered out,
  * so this looks up the ids that are new. */
@@ -38,7 +38,7 @@ bool has_first_reads(const RemoteTable &table); /* under any name of its collect
 struct FirstRead {
 	const StoredVersion *stored = nullptr;
 	bool was_absent = false;
-	int64 moment = PG_INT64_MAX; /* when the scan began that first met its id */
+	int64 moment = PG_INT64_MAX; /* when its id was first met */
 };
 
 /* No member is set for a point that was not read. Raises 54000 if that is not known, and 40001 if two tables

@@ -24,6 +24,7 @@ extern "C" {
 #include "foreign/pending_writes.h"
 #include "foreign/remote_read.h"
 #include "foreign/serial_reads.h"
+#include "foreign/shard_snapshots.h"
 
 namespace vecext::foreign {
 
@@ -161,7 +162,7 @@ private:
 		while (stored.next(&found))
 			if (found.point == point) {
 				if (reads_)
-					note_target(reads_, found, end_of_noted_answers());
+					note_target(reads_, found, open_scans());
 				return true;
 			}
 		return false;

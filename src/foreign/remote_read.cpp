@@ -69,10 +69,16 @@ void put_additions(const Message &out, const TreeNeeds &needs, rows::Read kind, 
 	out.append(lists.empty() ? std::string_view("\0\0\0", 3) : lists);
 }
 
-char *path_of_read(const RemoteTable &table)
+bool is_about_snapshots(rows::Read kind)
 {
-	return psprintf("%s&consistency=%s&target_recall=%.17g&raise_ef_search=%s", rows_path_to_read(table),
-					read_consistency, hnsw::hnsw_target_recall, hnsw::raises_ef_search() ? "true" : "false");
+	return kind == rows::Read::kSnapshot || kind == rows::Read::kWriters;
+}
+
+char *path_of_read(const ReadRequest &read)
+{
+	return psprintf("%s&consistency=%s&target_recall=%.17g&raise_ef_search=%s", rows_path_to_read(read.table),
+					is_about_snapshots(read.kind) ? "all" : read_consistency, hnsw::hnsw_target_recall,
+					hnsw::raises_ef_search() ? "true" : "false");
 }
 
 } /* namespace */
@@ -91,7 +97,7 @@ int ReadColumns::add(std::string_view name, std::string_view type)
 RemoteRead::RemoteRead(const ReadRequest &request)
 	: request_(request), memory_(CurrentMemoryContext),
 	  answer_memory_(AllocSetContextCreate(memory_, "vecext_fdw answer", ALLOCSET_DEFAULT_SIZES)),
-	  path_(path_of_read(request.table)), limit_(request.limit)
+	  path_(path_of_read(request)), limit_(request.limit)
 {
 	if (request.ids)
 		parts_ = request.kind == rows::Read::kNearest ? std::min<size_t>(request.ids->size(), 1)
@@ -128,7 +134,10 @@ void RemoteRead::write_message(rows::Read kind)
 	const std::span<const IdBytes> ids = read.ids ? ids_of_part() : std::span<const IdBytes>();
 	const int id_lists = (ids.empty() ? 0 : 1) + (read.excluded.empty() ? 0 : 1);
 	resetStringInfo(out.text);
-	out.number(read.needs.is_new ? rows::kNewestVersion : rows::kFirstVersion);
+	const uint64 version = is_about_snapshots(kind) ? rows::kSnapshotVersion
+						   : read.needs.is_new      ? rows::kNewestVersion
+													: rows::kFirstVersion;
+	out.number(version);
 	out.number(read.order.value_count + id_lists + read.conditions.value_count + read.join_keys.value_count +
 			   additions.value_count);
 	out.append(read.order.values);
@@ -159,7 +168,7 @@ void RemoteRead::write_message(rows::Read kind)
 	out.append(read.join_keys.trees);
 	out.number(read.direction.descending);
 	out.number(read.direction.nulls_first);
-	if (read.needs.is_new)
+	if (version > rows::kFirstVersion)
 		put_additions(out, read.needs, kind, additions.trees);
 }
 
@@ -173,14 +182,19 @@ void RemoteRead::fetch(rows::Read kind)
 	/* The rows of one read must come from one collection. */
 	if (!std::exchange(has_asked_, true) && reply.sqlstate == ERRCODE_T_R_SERIALIZATION_FAILURE &&
 		follow_moved_alias(request_.table)) {
-		path_ = MemoryContextStrdup(memory_, path_of_read(request_.table));
+		path_ = MemoryContextStrdup(memory_, path_of_read(request_));
 		reply = try_request(request_.table.endpoint, {"POST", path_, message_.bytes()});
 	}
 	if (reply.sqlstate == 0 && request_.serial)
 		note_answer(request_.serial, {"POST", path_, message_.bytes()},
-					kind == rows::Read::kGroups ? request_.additions.count : request_.columns->count(), request_.kind,
-					reply.body);
+					kind == rows::Read::kGroups ? request_.additions.count : request_.columns->count(), reply.body);
 	MemoryContextSwitchTo(before);
+	if (reply.sqlstate != 0 && request_.failure) {
+		*request_.failure = reply;
+		unread_ = {};
+		is_last_ = true;
+		return;
+	}
 	if (reply.sqlstate != 0 && request_.needs.is_new && reply.body.ends_with(rows::kUnknownVersion)) {
 		if (kind == rows::Read::kTextCounts)
 			ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
@@ -240,8 +254,8 @@ bool RemoteRead::next_in_part(RemoteRow *row)
 		limit_ = ReadRequest::kUsualLimit;
 		return next_scanned(row);
 	}
-	if (kind_ == rows::Read::kFirst)
-		return read_row(unread_, request_.columns->count(), row);
+	if (kind_ == rows::Read::kFirst || is_about_snapshots(kind_))
+		return read_row(unread_, request_.columns->count() + (is_about_snapshots(kind_) ? 1 : 0), row);
 	const bool is_found = read_row(unread_, request_.additions.count, row);
 	row->kind = RemoteRow::kGroup;
 	return is_found;

@@ -13,6 +13,7 @@
 
 namespace vecext::foreign {
 
+struct Reply;
 struct SerialTable;
 
 /* Parts of a message in vecext/row_format.h. */
@@ -56,6 +57,7 @@ struct ReadRequest {
 	bool sorted_above = false; /* a node above puts late rows in their places (search/plan/late_rows.h) */
 	ReadCounters *counters = nullptr;
 	SerialTable *serial = nullptr; /* then serial_reads.h notes the answers */
+	Reply *failure = nullptr;      /* then a failed request ends the read, and is stored here instead of being raised */
 
 	static constexpr uint64 kUsualLimit = 256;
 };

@@ -46,6 +46,17 @@ const char *commit_parameter(const RemoteTable &table);
 Reply keep_reservations();
 void require_reservations();
 
+/* Runs one request's work in memory of its own, after require_reservations(). */
+template <class Work> void run_while_reserved(const Work &work)
+{
+	MemoryContext memory = AllocSetContextCreate(CurrentMemoryContext, "vecext_fdw answer", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext before = MemoryContextSwitchTo(memory);
+	require_reservations();
+	work();
+	MemoryContextSwitchTo(before);
+	MemoryContextDelete(memory);
+}
+
 /* Unset if none is left. */
 std::optional<Reply> commit_next_transaction();
 

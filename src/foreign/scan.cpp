@@ -21,6 +21,7 @@ extern "C" {
 #include "foreign/own_tables.h"
 #include "foreign/row_locks.h"
 #include "foreign/serial_reads.h"
+#include "foreign/shard_snapshots.h"
 #include "foreign/snapshot_reads.h"
 
 namespace vecext::foreign {
@@ -200,7 +201,7 @@ private:
 	{
 		reads_ = read_table(plan_.table, plan_.user, key_column());
 		is_target_ = ExecRelationIsTargetRelation(node_->ss.ps.state, scan_->scan.scanrelid);
-		serial_ = serial_table(plan_.table, plan_.user, key_column());
+		serial_ = IsolationIsSerializable() ? serial_table(plan_.table, plan_.user, key_column()) : nullptr;
 	}
 
 	bool is_search() const { return plan_.kind == rows::Read::kNearest; }
@@ -213,15 +214,16 @@ private:
 		confirm_named_ids(reads_, ids);
 	}
 
-	/* Below SERIALIZABLE, the versions of named ids tell all that an answer could. */
+	/* A request that the COMMIT repeats needs no snapshot. Nor do named ids, whose versions tell all. */
 	void remember_request(ReadRequest *request)
 	{
 		count_serial_scan();
-		pass_start_ = end_of_noted_answers();
+		request->serial = is_search() ? nullptr : serial_;
+		is_open_scan_ = !request->ids && !request->serial;
 		if (request->ids)
 			remember_ids(*request->ids);
-		if (!request->ids || IsolationIsSerializable())
-			request->serial = serial_;
+		if (is_open_scan_)
+			begin_open_scan(plan_.table, plan_.user, key_column(), *request);
 	}
 
 	/* A pending insert has no version. */
@@ -234,8 +236,8 @@ private:
 		if (locks_)
 			lock_row(locks_, seen, key);
 		if (reads_)
-			(is_target_ ? note_target : note_read)(reads_, seen, pass_start_);
-		if (serial_ && is_search() && IsolationIsSerializable())
+			(is_target_ ? note_target : note_read)(reads_, seen, open_scans() - (is_open_scan_ ? 1 : 0));
+		if (serial_ && is_search())
 			note_found(serial_, seen);
 	}
 
@@ -399,7 +401,7 @@ private:
 	RemoteRead *read_ = nullptr;
 	OwnRows *own_ = nullptr;
 	LockedTable *locks_ = nullptr;
-	int64 pass_start_ = 0; /* a moment of serial_reads.h */
+	bool is_open_scan_ = false; /* this pass counts in shard_snapshots.h */
 };
 
 RemoteScan *scan_of(const ForeignScanState *node)

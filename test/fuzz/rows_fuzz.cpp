@@ -159,14 +159,14 @@ struct Maker {
 	std::string read()
 	{
 		using std::string_literals::operator""s;
-		const auto kind =
-			choices.PickValueInArray({rows::Read::kScan, rows::Read::kCount, rows::Read::kFirst, rows::Read::kGroups});
+		const auto kind = choices.PickValueInArray({rows::Read::kScan, rows::Read::kCount, rows::Read::kFirst,
+													rows::Read::kGroups, rows::Read::kSnapshot, rows::Read::kWriters});
 		for (const size_t zeros : {6, 3, 0}) {
 			trees += '\1';
 			tree();
 			trees.append(zeros, '\0');
 		}
-		std::string head = "\2";
+		std::string head = kind >= rows::Read::kSnapshot ? "\4" : "\2";
 		rows::put_number(head, value_count);
 		return head + values + std::string(8, '\0') + static_cast<char>(kind) + "\0\0"s + trees + "\1\6count\0"s;
 	}

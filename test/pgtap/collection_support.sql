@@ -16,6 +16,8 @@ SELECT is(textquery_counts(plain_textquery('red fox wolf'), 'counted_body'), '{2
 SELECT throws_ok($$SELECT textquery_counts(plain_textquery('red'), 'counted_texts')$$, '42809');
 SELECT throws_ok($$SELECT collection_textquery('red', 'counted_texts', 'body')$$, '42809', '"counted_texts" is not a collection');
 
+SELECT is(vecext_row_writer((pg_current_xact_id()::text::bigint + 2000000000)::text::xid), vecext_row_writer('2'),
+	'a writer from the future counts as frozen');
 SELECT vecext_serial_read('counted_texts');
 SELECT is_empty($$SELECT FROM pg_locks WHERE mode = 'SIReadLock'$$, 'other isolation levels take no predicate lock');
 SELECT throws_ok($$SELECT vecext_serial_read('counted_body')$$, '42809');

@@ -81,7 +81,7 @@ std::vector<ReadPart> parts_for(const State &state, const RowQuery &query, const
 	for (const RowTree &condition : query.conditions) {
 		if (const auto keys = key.empty() ? std::nullopt : fields_equal_to(condition, key))
 			keep_keys(*keys, &parts);
-		if (const auto ids = fields_equal_to(condition, "id"))
+		if (const auto ids = query.kind == rows::Read::kSnapshot ? std::nullopt : fields_equal_to(condition, "id"))
 			keep_owners(*ids, &parts);
 	}
 	return parts;
@@ -291,7 +291,7 @@ std::string read_rows(const State &state, const model::SharedRowQuery &query, co
 	else if (query->kind == rows::Read::kNearest)
 		reader.search(parts);
 	else
-		reader.ask(parts, 0);
+		reader.ask(parts, query->kind == rows::Read::kWriters ? query->limit : 0);
 	return reader.answer();
 }
 

@@ -20,7 +20,7 @@ using rows::Read;
 
 namespace {
 
-/* Groups and counts of texts have no id, but a row without one has another meaning. */
+/* Groups, counts of texts and snapshots have no id, but a row without one has another meaning. */
 std::string any_id()
 {
 	return "'0'::" + postgres::type_sql("point_id");
@@ -46,6 +46,8 @@ public:
 						  : query_.kind == Read::kCount      ? count_sql()
 						  : query_.kind == Read::kGroups     ? groups_sql()
 						  : query_.kind == Read::kTextCounts ? text_counts_sql()
+						  : query_.kind == Read::kSnapshot   ? snapshot_sql()
+						  : query_.kind == Read::kWriters    ? writers_sql()
 															 : first_rows_sql();
 		return {{std::move(parameters_), std::move(sql)}, is_last_};
 	}
@@ -334,6 +336,29 @@ private:
 						   postgres::own_call("textquery_counts(textquery, regclass)", {"q", index}),
 						   postgres::own_call("to_textquery(text, regclass, double precision, double precision)",
 											  {words, index, "1.2", "0.75"}));
+	}
+
+	/* ---- for the isolation levels ---- */
+
+	/* With an older extension, it answers as an older peer does. */
+	static std::string new_call(std::string_view signature, const std::vector<std::string> &arguments)
+	{
+		if (!postgres::has_own(signature))
+			throw model::bad_request("The extension is too old: " + std::string(rows::kUnknownSnapshotVersion));
+		return postgres::own_call(signature, arguments);
+	}
+
+	static std::string snapshot_sql()
+	{
+		return fmt::format("SELECT {}, NULL::float8, {}", any_id(), new_call("vecext_shard_snapshot()", {}));
+	}
+
+	std::string writers_sql()
+	{
+		std::string sql = "SELECT t.id, NULL::float8, " + new_call("vecext_row_writer(xid)", {"t.xmin"});
+		for (const model::RowColumn &column : query_.columns)
+			sql += ", " + trees_.column(column.name, column.type);
+		return sql + from_matching_rows() + limit_sql(read_.limit);
 	}
 
 	const OwnTarget &target_;

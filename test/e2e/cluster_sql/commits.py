@@ -241,37 +241,76 @@ def test_a_write_fails_if_its_point_has_changed_since_the_first_read(servers, pa
         same(other(f"SELECT payload FROM {table} WHERE id IN (3, 8) ORDER BY id"), [({"n": 1},), ({},)])
 
 
+CROWD = 700  # more than the first page of a scan
+
+
 def random_read(draw, table):
-    """Returns the statement, and whether the shards aggregate it."""
-    where = draw.choice(("true", "id = 1", "id IN (1, 2, 7)", "id > 1", "payload['n'] = '0'", "payload['n'] = '1'"))
-    if is_aggregate := draw.random() < 0.3:
+    """Returns the statement, and the ids that it names."""
+    ids = draw.choice((None, None, None, [1], [1, 2, CROWD]))
+    conditions = ("true", "id > 1", "payload['n'] = '0'", "payload['n'] = '1'", "md5(payload->>'n') <> ''")
+    where = f"id IN ({str(ids)[1:-1]})" if ids else draw.choice(conditions)
+    if draw.random() < 0.3:
         outputs, ending = draw.choice(("count(*)", "sum(payload['n']::int)", "DISTINCT payload['n']")), "ORDER BY 1"
     else:
-        outputs, ending = "id, payload", draw.choice(("ORDER BY id", "ORDER BY payload['n'] DESC, id LIMIT 2", NEAREST))
-    return f"SELECT {outputs} FROM {table} WHERE {where} {ending}", is_aggregate
+        endings = ("ORDER BY id", "ORDER BY id LIMIT 1", "ORDER BY payload['n'] DESC, id LIMIT 2", NEAREST)
+        outputs, ending = "id, payload", draw.choice(endings)
+    return f"SELECT {outputs} FROM {table} WHERE {where} {ending}", ids
 
 
-def test_random_writes_fail_if_their_point_has_changed_an_earlier_result(servers, pair, seeds):
-    """Under REPEATABLE READ. The change of another point fails a write only behind an aggregate."""
-    sql, other = pair
+def upsert_points(table, ids, n):
+    rows = f"i, jsonb_build_object('n', {n}), ARRAY[i + 1, 0, 0, 0]::vector FROM unnest(ARRAY{list(ids)}) i"
+    return f"INSERT INTO {table} (id, payload, vector) SELECT {rows}"
+
+
+def test_a_random_write_fails_only_if_its_own_point_has_changed(servers, pair, seeds):
+    """The rival writes before or after the reads, perhaps in savepoints. It always commits after them."""
+    (sql, other), third, points = pair, Session(servers[0]), (1, 2, 350, CROWD - 1, CROWD)
+    third("CREATE TEMPORARY TABLE noise ()")
+    for bank in BANKS:
+        third(upsert_points(f"banks.{bank}", range(CROWD), 0))
     for seed, turn in itertools.product(seeds, range(40)):
         draw = random.Random(f"{seed} {turn}")
-        open_accounts(servers[0], with_vectors=True)
-        table, (changed, written) = draw.choice(TABLES), draw.choices((1, 1, 2, 7), k=2)
-        upsert = f"INSERT INTO {table} (id, payload, vector) VALUES ({{}}, '{{{{\"n\": 1}}}}', '[9,0,0,0]')".format
+        table, level, written = draw.choice(TABLES), draw.choice(LEVELS[1:]), draw.choice(points)
+        changed = draw.choice((range(CROWD), draw.sample(points, 1), draw.sample(points, 3)))
         reads = [random_read(draw, table) for _ in range(draw.randrange(1, 4))]
-        sql("BEGIN ISOLATION LEVEL REPEATABLE READ")
-        results = [sql(read) for read, _ in reads]
-        other(upsert(changed))
-        has_altered = results != [other(read) for read, _ in reads]
-        write = upsert(written) if written == 7 or draw.random() < 0.5 else ADD.format(table, written)
+        savepoints = "SAVEPOINT s; CREATE TEMPORARY TABLE scratch (); DROP TABLE scratch; " * draw.choice((0, 1, 70))
+        steps = [
+            (other, f"BEGIN; {savepoints}{upsert_points(draw.choice(SCHEMAS) + table[-5:], changed, 1)}"),
+            (sql, f"BEGIN ISOLATION LEVEL {level}; " + "; ".join(read for read, _ in reads)),
+        ]
+        for session, statement in draw.sample(steps, 2):
+            session(statement)
+            third("INSERT INTO noise DEFAULT VALUES")  # later snapshots then list the rival as running
+        other("COMMIT")
+        story = f"seed {seed}, turn {turn}: {level}, {reads}, {changed} changed, {written} written"
+        is_checked = level == "REPEATABLE READ" or any(read.endswith(NEAREST) and not ids for read, ids in reads)
+        was_covered = any(not ids or written in ids for _, ids in reads)
+        adds = written < CROWD and draw.random() < 0.5
         try:
-            sql(f"{write}; COMMIT")
-            assert changed != written or not has_altered, f"seed {seed}, turn {turn}: {reads}, {write} commits"
+            sql(f"{ADD.format(table, written) if adds else upsert_points(table, [written], 2)}; COMMIT")
+            assert not (written in changed and was_covered and is_checked), f"{story}: it commits"
         except psycopg.errors.SerializationFailure:
             sql("ROLLBACK")
-            is_excused = changed == written or (written != 7 and any(is_aggregate for _, is_aggregate in reads))
-            assert is_excused, f"seed {seed}, turn {turn}: {reads}, {write} fails"
+            assert written in changed or level == "SERIALIZABLE", f"{story}: it fails"
+        bank = "banks" + table[-5:]
+        third(f"{upsert_points(bank, range(CROWD), 0)}; DELETE FROM {bank} WHERE id = {CROWD}")
+    third.connection.close()
+
+
+def test_a_scan_guards_only_the_points_of_its_shard_keys(peers):
+    sql, other, tenants = Session(peers[0]), Session(peers[-1]), ("a", "b")
+    sql.create("rented", sharding_method="custom")
+    for tenant in tenants:
+        peers[0].put("/collections/rented/shards", {"shard_key": tenant})
+    upsert = "INSERT INTO qdrant_remote.rented (id, shard_key, payload) VALUES (1, '\"{}\"', '{{\"n\": {}}}')".format
+    for turn, (scanned, changed, written) in enumerate(itertools.product(tenants, repeat=3)):
+        sql(f"""BEGIN ISOLATION LEVEL REPEATABLE READ;
+            SELECT FROM qdrant_remote.rented WHERE shard_key = '"{scanned}"' AND payload ? 'owner'""")
+        other(upsert(changed, turn))
+        if scanned == changed == written:
+            sql.refuses("40001", f"{upsert(written, -1)}; COMMIT")
+        else:
+            sql(f"{upsert(written, -1)}; COMMIT")
 
 
 def test_serializable_checks_each_pass_of_a_scan_and_reads_after_read_only(pair):

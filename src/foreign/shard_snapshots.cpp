@@ -1,0 +1,230 @@
+/*
+ * shard_snapshots.cpp: see shard_snapshots.h. The SQL functions that the shards call for it are here too.
+ */
+#include <algorithm>
+#include <new>
+
+#include "foreign/remote_row.h"
+
+#include "foreign/shard_snapshots.h"
+
+extern "C" {
+#include "access/transam.h"
+#include "access/xact.h"
+#include "utils/snapmgr.h"
+#include "utils/timestamp.h"
+}
+
+#include "foreign/aliases.h"
+#include "foreign/client.h"
+#include "foreign/first_reads.h"
+#include "foreign/reservations.h"
+#include "foreign/transaction.h"
+#include "pg/arena.h"
+
+namespace vecext::foreign {
+
+namespace {
+
+struct ShardSnapshot {
+	uint64 key_hash;        /* the server's, of the shard's key */
+	std::string_view bytes; /* as in vecext/row_format.h */
+};
+
+struct ScannedTable {
+	Oid table, user;
+	RemoteTable remote;
+	std::string_view key_column;
+	int64 first_scan;
+	ArenaVector<ShardSnapshot> snapshots{}; /* sorted by key; each key has those of its first scan */
+	ArenaVector<PointName> overwritten{};
+	bool lacks_snapshot = false; /* because its request has failed */
+	ScannedTable *next = nullptr;
+
+	auto snapshots_of(uint64 key_hash) const
+	{
+		return std::ranges::equal_range(snapshots, key_hash, {}, &ShardSnapshot::key_hash);
+	}
+};
+
+/* All in TopTransactionContext. */
+struct OpenScans {
+	ScannedTable *tables;
+	int64 count;
+} scanned;
+
+/* A read must not wait long for a leader that only a later write would need. */
+constexpr int kSnapshotSeconds = 5;
+constexpr size_t kWritersAtOnce = 3000;
+
+/* Transaction ids can be compared only within one run of one server. */
+uint64 own_server()
+{
+	return static_cast<uint64>(PgStartTime);
+}
+
+bool shows_writer(std::string_view snapshot, std::string_view writer)
+{
+	rows::Reader in(snapshot), of_row(writer);
+	if (in.number() != of_row.number())
+		return false;
+	const auto xid = static_cast<TransactionId>(of_row.number());
+	bool is_shown = TransactionIdPrecedes(xid, static_cast<TransactionId>(in.number()));
+	while (is_shown && !in.rest().empty())
+		is_shown = in.number() != xid;
+	if (in.has_failed() || of_row.has_failed())
+		refuse_answer();
+	return is_shown;
+}
+
+ScannedTable *add_scanned_table(Oid table, Oid user, std::string_view key_column)
+{
+	follow_transaction();
+	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
+	auto *added = new (palloc(sizeof(ScannedTable)))
+		ScannedTable{table, user, remote_table(table, user), bytes_of(bytea_of(key_column)), scanned.count};
+	added->snapshots.init(pg::context_arena(TopTransactionContext), 0);
+	added->overwritten.init(pg::context_arena(TopTransactionContext), 0);
+	added->next = std::exchange(scanned.tables, added);
+	MemoryContextSwitchTo(before);
+	return added;
+}
+
+/* The scan's conditions spare the shards of other keys. */
+void take_snapshots(ScannedTable *table, const ReadRequest &scan)
+{
+	const ReadColumns none;
+	Reply failure{};
+	ReadRequest request = {
+		.table = table->remote, .columns = &none, .has_key = scan.has_key, .kind = rows::Read::kSnapshot};
+	if (scan.has_key) {
+		request.conditions = scan.conditions;
+		request.join_keys = scan.join_keys;
+	}
+	request.table.endpoint.timeout = Min(request.table.endpoint.timeout, kSnapshotSeconds);
+	request.failure = &failure;
+	RemoteRead read(request);
+	ArenaVector<ShardSnapshot> fresh;
+	fresh.init(pg::context_arena(CurrentMemoryContext), 0);
+	for (RemoteRow row{}; read.next(&row);)
+		if (table->snapshots_of(row.name.key_hash).empty())
+			fresh.push_back({row.name.key_hash, row.field(0).value_or("")});
+	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
+	for (const ShardSnapshot &snapshot : fresh)
+		table->snapshots.push_back({snapshot.key_hash, bytes_of(bytea_of(snapshot.bytes))});
+	MemoryContextSwitchTo(before);
+	if (!fresh.empty())
+		std::ranges::sort(table->snapshots, {}, &ShardSnapshot::key_hash);
+	const bool is_old =
+		failure.body.ends_with(rows::kUnknownSnapshotVersion) || failure.body.ends_with(rows::kUnknownVersion);
+	table->lacks_snapshot = table->lacks_snapshot || (failure.sqlstate != 0 && !is_old);
+}
+
+/* The points are sorted by id. One under a key that no scan has covered needs no snapshot. */
+void check_writers(const ScannedTable &table, std::span<const PointName> points)
+{
+	const std::span ids(static_cast<IdBytes *>(palloc(sizeof(IdBytes) * points.size())), points.size());
+	std::ranges::transform(points, ids.begin(), &PointName::id);
+	const bool has_key = !table.key_column.empty();
+	ReadColumns columns;
+	if (has_key)
+		columns.add(table.key_column, "jsonb");
+	RemoteRead read({.table = table.remote,
+					 .columns = &columns,
+					 .has_key = has_key,
+					 .kind = rows::Read::kWriters,
+					 .limit = kWritersAtOnce,
+					 .ids = sorted_once(ids)});
+	for (RemoteRow row{}; read.next(&row);) {
+		const PointName point = {row.name.id, has_key ? row.field(1) : std::nullopt};
+		if (std::ranges::count(std::ranges::equal_range(points, point.id, {}, &PointName::id), point) == 0)
+			continue;
+		const std::string_view writer = row.field(0).value_or("");
+		const auto shows_row = [&](const ShardSnapshot &own) { return shows_writer(own.bytes, writer); };
+		const auto snapshots = table.snapshots_of(row.name.key_hash);
+		if (table.lacks_snapshot || (!snapshots.empty() && std::ranges::none_of(snapshots, shows_row)))
+			refuse_changed_point(table.remote, row.name.id);
+	}
+}
+
+} /* namespace */
+
+void begin_open_scan(Oid table, Oid user, std::string_view key_column, const ReadRequest &scan)
+{
+	user = OidIsValid(user) ? user : GetUserId();
+	ScannedTable *known = scanned.tables;
+	while (known && (known->table != table || known->user != user))
+		known = known->next;
+	if (!known || scan.has_key)
+		take_snapshots(known ? known : add_scanned_table(table, user, key_column), scan);
+	scanned.count++;
+}
+
+int64 open_scans()
+{
+	return scanned.count;
+}
+
+bool note_overwritten(const RemoteTable &table, const PointName &point, int64 first_read)
+{
+	bool is_noted = false;
+	for (ScannedTable *read = scanned.tables; read; read = read->next)
+		if (read->first_scan < first_read && (read->lacks_snapshot || !read->snapshots.empty()) &&
+			is_same_collection(read->remote, table)) {
+			read->overwritten.push_back(point);
+			is_noted = true;
+		}
+	return is_noted;
+}
+
+void check_overwritten_points()
+{
+	for (ScannedTable *table = scanned.tables; table; table = table->next) {
+		std::ranges::sort(table->overwritten, {}, &PointName::id);
+		const std::span<const PointName> points = table->overwritten;
+		for (size_t first = 0; first < points.size(); first += kWritersAtOnce)
+			run_while_reserved(
+				[&] { check_writers(*table, points.subspan(first, Min(kWritersAtOnce, points.size() - first))); });
+	}
+}
+
+void end_shard_snapshots()
+{
+	scanned = {};
+}
+
+/* ---- on the shards ---- */
+
+/* A snapshot lists only a few subtransactions of each transaction. The others can be found only while they run. */
+VECEXT_FUNCTION(vecext_shard_snapshot)
+{
+	Snapshot snapshot = GetActiveSnapshot();
+	const Message out;
+	out.number(own_server());
+	out.number(snapshot->xmax);
+	if (snapshot->suboverflowed) {
+		for (TransactionId xid = snapshot->xmin; xid != snapshot->xmax; xid++) {
+			CHECK_FOR_INTERRUPTS();
+			if (TransactionIdIsNormal(xid) && XidInMVCCSnapshot(xid, snapshot))
+				out.number(xid);
+		}
+	} else {
+		for (const TransactionId xid : std::span(snapshot->xip, snapshot->xcnt))
+			out.number(xid);
+		for (const TransactionId xid : std::span(snapshot->subxip, snapshot->subxcnt))
+			out.number(xid);
+	}
+	PG_RETURN_DATUM(bytea_of(out.bytes()));
+}
+
+/* A frozen row keeps its xmin, which seems to lie in the future two billion transactions later. */
+VECEXT_FUNCTION(vecext_row_writer)
+{
+	const TransactionId xid = PG_GETARG_TRANSACTIONID(0);
+	const Message out;
+	out.number(own_server());
+	out.number(TransactionIdPrecedes(xid, GetActiveSnapshot()->xmax) ? xid : FrozenTransactionId);
+	PG_RETURN_DATUM(bytea_of(out.bytes()));
+}
+
+} /* namespace vecext::foreign */
