@@ -77,7 +77,7 @@ void HeapReader::read_ahead(std::span<const Row> rows)
 		if (block_of(row) == block)
 			continue;
 		block = block_of(row);
-		if (const Buffer expected = expected_buffer(map, block); expected <= 0 || !seems_to_hold(expected, block))
+		if (!seems_buffered(map, block))
 			expect_page(map, block, PrefetchBuffer(table_, MAIN_FORKNUM, block).recent_buffer);
 	}
 }

@@ -78,14 +78,14 @@ void SegmentReader::expect_reads()
 {
 	static pg::RecentReads reads;
 	waits_for_disk_ = reads.any();
-	if (waits_for_disk_)
-		recent_ = nullptr;
 }
 
 void SegmentReader::read_ahead(std::span<postings::Block> blocks)
 {
-	blocks = blocks.first(blocks.size() -
-						  std::ranges::remove_if(blocks, [&](BlockNumber block) { return block >= blocks_; }).size());
+	const auto needs_no_read = [&](BlockNumber block) {
+		return block >= blocks_ || pg::seems_buffered(recent_, block);
+	};
+	blocks = blocks.first(blocks.size() - std::ranges::remove_if(blocks, needs_no_read).size());
 	for (size_t first = 0; first < blocks.size(); first += pg::kMostReadAhead)
 		pg::read_ahead(index_, blocks.subspan(first, std::min<size_t>(pg::kMostReadAhead, blocks.size() - first)),
 					   nullptr);

@@ -20,8 +20,8 @@ public:
 	bool waits_for_disk() override { return waits_for_disk_; }
 	void read_ahead(std::span<postings::Block> blocks) override;
 
-	/* For a search that may read far more than shared buffers hold. If this backend has read pages lately, each
-	 * access counts as a use of its buffer, and read_ahead() is asked for. */
+	/* For a search that may read far more than shared buffers hold. If this backend has read pages lately,
+	 * read_ahead() is asked for. */
 	void expect_reads();
 
 	ValueKind kind() const { return kind_; }

@@ -44,7 +44,7 @@ void allocate_map(RecentBuffers *map, uint32 size)
 {
 	auto *entries = static_cast<RecentBuffers::Entry *>(
 		MemoryContextAllocHuge(CacheMemoryContext, sizeof(RecentBuffers::Entry) * size));
-	const RecentBuffers old = std::exchange(*map, {entries, size - 1, map->pins});
+	const RecentBuffers old = std::exchange(*map, {entries, size - 1});
 	forget_entries(map);
 	if (old.entries == nullptr)
 		return;

@@ -31,7 +31,6 @@ struct RecentBuffers {
 	};
 	Entry *entries;
 	uint32 mask;
-	uint32 pins;                                 /* by it */
 	uint32 full_size = 0, pages_until_grown = 0; /* see grow_recent_buffers() */
 
 	Entry &at(BlockNumber block) const { return entries[block & mask]; }
@@ -65,15 +64,26 @@ inline void expect_page(RecentBuffers *recent, BlockNumber block, Buffer buffer)
 	recent->at(block) = {block, buffer};
 }
 
-/* Pins a page, the faster way if it is where the map says. PostgreSQL does not count
- * that as a use of the buffer: every so often the other way is taken, or the pages that
- * are used most would be the first to give way to others. */
+/* Raises the usage count of a pinned buffer, which ReadRecentBuffer() does not. Otherwise the pages that are used
+ * most would be the first to give way to others. A lost race costs only that one use. */
+inline void count_use(Buffer buffer)
+{
+	if (buffer < 0)
+		return;
+	BufferDesc *descriptor = GetBufferDescriptor(buffer - 1);
+	uint32 state = pg_atomic_read_u32(&descriptor->state);
+	if (BUF_STATE_GET_USAGECOUNT(state) < BM_MAX_USAGE_COUNT && (state & BM_LOCKED) == 0)
+		pg_atomic_compare_exchange_u32(&descriptor->state, &state, state + BUF_USAGECOUNT_ONE);
+}
+
+/* Pins a page, the faster way if it is where the map says. */
 inline Buffer pin_page(Relation relation, RecentBuffers *recent, BlockNumber block)
 {
-	constexpr uint32 kCountEvery = 31;
 	const Buffer expected = expected_buffer(recent, block);
-	if (BufferIsValid(expected) && ++recent->pins % kCountEvery != 0 && read_recent_buffer(relation, block, expected))
+	if (BufferIsValid(expected) && read_recent_buffer(relation, block, expected)) {
+		count_use(expected);
 		return expected;
+	}
 	const Buffer buffer = ReadBuffer(relation, block);
 	expect_page(recent, block, buffer);
 	return buffer;
@@ -102,6 +112,13 @@ inline void prefetch_descriptor(Buffer buffer)
 
 /* Whether a shared buffer has a block of that number. It takes no lock, so the answer is a hint. */
 bool seems_to_hold(Buffer buffer, BlockNumber block);
+
+/* The same for the buffer that the map names. */
+inline bool seems_buffered(const RecentBuffers *recent, BlockNumber block)
+{
+	const Buffer expected = expected_buffer(recent, block);
+	return expected > 0 && seems_to_hold(expected, block);
+}
 
 /* Whether a shared buffer has that page, and has finished reading it. Without a pin it may be gone at once. */
 bool holds_page(Buffer buffer, Relation relation, BlockNumber block);

@@ -33,7 +33,7 @@ RecentBuffers *recent_toast_buffers(Relation relation)
 {
 	constexpr uint32 kWindowBits = 15, kWindow = 1 << kWindowBits;
 	static RecentBuffers::Entry entries[2 * kWindow];
-	static RecentBuffers recent = {entries, kWindow - 1, 0};
+	static RecentBuffers recent = {entries, kWindow - 1};
 	recent.entries = entries + (RelationGetRelid(relation) * 0x9e3779b1U >> (32 - kWindowBits));
 	return &recent;
 }
