@@ -2,20 +2,34 @@
 #include "core/ivf/segment_scan.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
 #include <new>
+#include <optional>
 
 #include "core/quantizer/vectors.h"
 
 namespace vecext::ivf {
 namespace {
 
-/* Copies of this size stay in the first cache while they are scanned. */
-constexpr size_t kBytesAtOnce = 32768;
-
 /* The standard deviation of a product with a 4-bit code, for vectors of length 1 and times the root of the dimensions. */
 constexpr float kErrorOfFourBits = 0.1F;
+
+/* A table lets the compiler vectorize the loop that collects them. */
+constexpr auto kSlotBits = [] {
+	std::array<uint32_t, kBlockSlots> bits = {};
+	for (uint32_t slot = 0; slot < kBlockSlots; slot++)
+		bits[slot] = 1U << slot;
+	return bits;
+}();
+
+/* An entry that may be near enough, as it was copied from its page. */
+struct NearSlot {
+	Estimate estimate;
+	uint32_t document;
+	Row row;
+};
 
 constexpr auto ranks_later = [](const auto &a, const auto &b) { return a.key > b.key; };
 
@@ -53,32 +67,33 @@ bool SegmentScan::open(const Query *query)
 
 bool SegmentScan::rank_lists()
 {
-	constexpr uint32_t kMostHeads = 256;
+	constexpr size_t kMostHeadsOnPage = kPageBytes / sizeof(ListHead);
 	const Sizes &sizes = segment_.sizes;
 	const uint32_t heads = segment_.source.segment().terms + 1;
-	const auto at_once = static_cast<uint32_t>(std::min<size_t>(2 * kBytesAtOnce / sizes.head, kMostHeads));
 	const float weight = query_->coder()->product_weight();
-	const float unit_doubt =
-		kErrorOfFourBits * weight * query_->fine().norm / std::sqrt(static_cast<float>(query_->coarse().padded));
-	StreamReader reader(arena_, segment_.source, segment_.header.heads);
-	waiting_.reserve(heads);
-	float products[kMostHeads], segment_product = 0;
-	for (uint32_t first = 0; first < heads; first += at_once) {
-		const uint32_t count = std::min(at_once, heads - first);
-		const uint8_t *bytes = reader.read(first * sizes.head, count * sizes.head);
-		if (bytes == nullptr)
-			return false;
+	std::optional<float> segment_product;
+	const auto rank = [&](const uint8_t *bytes, uint32_t count) {
+		float products[kMostHeadsOnPage];
 		query_->products(bytes, sizes.head, count, products);
-		if (first == 0)
-			segment_product = products[0];
-		for (uint32_t i = first == 0 ? 1 : 0; i < count; i++) {
+		const uint32_t first = segment_product ? 0 : 1;
+		segment_product = segment_product.value_or(products[0]);
+		for (uint32_t i = first; i < count; i++) {
 			const auto head = read_as<ListHead>(bytes + i * sizes.head + sizes.code);
-			const auto [key, stretch] = best_place(head, weight * (products[i] - segment_product), query_->sign());
-			const float doubt = bounded(unit_doubt * stretch * std::sqrt(head.mean_square));
+			const auto [key, stretch] = best_place(head, weight * (products[i] - *segment_product), query_->sign());
 			(head.has_outliers != 0 ? outliers_ : waiting_)
-				.push_back({key, doubt, products[i], head.mean_square, head.error, head.first_block, head.blocks});
+				.push_back({key, stretch, products[i], head.mean_square, head.error, head.first_block, head.blocks});
 		}
-	}
+	};
+	/* Nothing may be allocated while a page is held. */
+	const auto make_room = [&] {
+		outliers_.reserve(std::bit_ceil(outliers_.size() + static_cast<uint32_t>(kPageBytes / sizes.head) + 1));
+		return true;
+	};
+	waiting_.reserve(heads);
+	make_room();
+	StreamReader reader(arena_, segment_.source, segment_.header.heads);
+	if (!reader.visit_records(0, sizes.head, heads, rank, make_room))
+		return false;
 	reader.close();
 	if (waiting_.empty())
 		std::swap(waiting_, outliers_);
@@ -88,9 +103,15 @@ bool SegmentScan::rank_lists()
 	return true;
 }
 
+/* A doubt is the standard deviation of a list's key. */
 bool SegmentScan::is_tied(float deviations) const
 {
-	return waiting_[0].key - first_.key < deviations * (waiting_[0].doubt + first_.doubt);
+	const float unit_doubt = kErrorOfFourBits * query_->coder()->product_weight() * query_->fine().norm /
+							 std::sqrt(static_cast<float>(query_->coarse().padded));
+	const auto doubt = [&](const RankedList &list) {
+		return bounded(unit_doubt * list.stretch * std::sqrt(list.mean_square));
+	};
+	return waiting_[0].key - first_.key < deviations * (doubt(waiting_[0]) + doubt(first_));
 }
 
 bool SegmentScan::scan(uint32_t count, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near)
@@ -138,46 +159,49 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 	const float error = -list.error * std::sqrt(square + rounding * rounding * static_cast<float>(coarse.padded));
 	const float base = query_->sign() * (query_->fine().base - query_->coder()->product_weight() * list.product);
 	const float least_error = least_error_of(list, square);
-	const size_t at_once = std::max<size_t>(2 * kBytesAtOnce / sizes.block, 1);
-	const uint8_t *block = nullptr;
+	NearSlot slots[(kPageBytes / sizeof(BlockEntries) + 1) * kBlockSlots], *end = slots;
+	const auto scan_blocks = [&](const uint8_t *block, uint32_t count) {
+		for (; count > 0; count--, block += sizes.block) {
+			const auto &entries = *reinterpret_cast<const BlockEntries *>(block + sizes.block_codes);
+			float estimates[kBlockSlots];
+			scan_code_block(coarse, reinterpret_cast<const uint64_t *>(block), entries.add, entries.scale, estimates);
+			if (query_->sign() < 0)
+				for (float &estimate : estimates)
+					estimate = estimate < HUGE_VALF ? -estimate : estimate; /* a free slot stays last */
+			float errors[kBlockSlots];
+			uint32_t nearer = 0;
+			for (uint32_t slot = 0; slot < kBlockSlots; slot++) {
+				estimates[slot] += base;
+				errors[slot] = std::max(error * entries.scale[slot], least_error);
+				const bool is_near = estimates[slot] - bounds.deviations * errors[slot] < bounds.limit;
+				nearer |= kSlotBits[slot] & -static_cast<uint32_t>(is_near);
+			}
+			for (; nearer != 0; nearer &= nearer - 1) {
+				const int slot = std::countr_zero(nearer);
+				*end++ = {{estimates[slot], errors[slot]},
+						  entries.documents[slot],
+						  postings::read_row(entries.rows, slot).row()};
+			}
+		}
+	};
 	uint64_t leads = 0;
-	for (uint64_t i = 0; i < list.blocks; i++, block += sizes.block) {
-		if (i % at_once == 0) {
-			block = lists_->read((list.first_block + i) * sizes.block,
-								 std::min<uint64_t>(at_once, list.blocks - i) * sizes.block);
-			if (block == nullptr)
-				return false;
-		}
-		const auto &entries = *reinterpret_cast<const BlockEntries *>(block + sizes.block_codes);
-		float estimates[kBlockSlots];
-		scan_code_block(coarse, reinterpret_cast<const uint64_t *>(block), entries.add, entries.scale, estimates);
-		if (query_->sign() < 0)
-			for (float &estimate : estimates)
-				estimate = estimate < HUGE_VALF ? -estimate : estimate; /* a free slot stays last */
-		float errors[kBlockSlots];
-		uint32_t nearer = 0;
-		for (uint32_t slot = 0; slot < kBlockSlots; slot++) {
-			errors[slot] = std::max(error * entries.scale[slot], least_error);
-			nearer += base + estimates[slot] - bounds.deviations * errors[slot] < bounds.limit ? 1 : 0;
-		}
-		for (uint32_t slot = 0; nearer > 0 && slot < kBlockSlots; slot++) {
-			if (!(base + estimates[slot] - bounds.deviations * errors[slot] < bounds.limit))
-				continue;
-			nearer--;
-			leads += base + estimates[slot] + errors[slot] < bounds.limit ? 1 : 0;
-			const uint32_t document = entries.documents[slot];
-			const Row row = postings::read_row(entries.rows, slot).row();
+	const auto keep_near_slots = [&] {
+		for (const auto &[estimate, document, row] : std::span(slots, std::exchange(end, slots))) {
+			leads += estimate.distance + estimate.error < bounds.limit ? 1 : 0;
 			if (document >= segment_.coded_documents() || row.offset == 0)
 				return segment_.source.corrupt("an entry has no document");
 			const bool may_pass = test.may_pass(row);
-			if (!may_pass && !(base + estimates[slot] > bounds.max_distance))
+			if (!may_pass && !(estimate.distance > bounds.max_distance))
 				continue;
 			NearEntry entry = {0, 0, row, document, place_, false, false};
-			entry.set_estimate({bounded(base + estimates[slot]), bounded(errors[slot], 1e37F)}, bounds.deviations);
+			entry.set_estimate({bounded(estimate.distance), bounded(estimate.error, 1e37F)}, bounds.deviations);
 			if ((may_pass || entry.is_beyond(bounds.max_distance)) && !is_met(document))
 				near.push_back(entry);
 		}
-	}
+		return true;
+	};
+	if (!lists_->visit_records(list.first_block * sizes.block, sizes.block, list.blocks, scan_blocks, keep_near_slots))
+		return false;
 	blocks_scanned_ += list.blocks;
 	if (leads > list.blocks * kBlockSlots / 4)
 		last_near_list_ = scanned_;

@@ -69,7 +69,7 @@ public:
 
 private:
 	struct RankedList {
-		float key, doubt; /* the latter is a standard deviation of the former */
+		float key, stretch; /* as in ListHead */
 		float product, mean_square, error;
 		uint32_t first_block, blocks;
 	};

@@ -44,6 +44,22 @@ StreamReader::StreamReader(Arena arena, Source &source, const Stream &stream)
 	blocks_.init(arena, 0);
 }
 
+void StreamReader::make_room(size_t size)
+{
+	loaded_ = 0;
+	if (size <= capacity_)
+		return;
+	arena_.release(buffer_);
+	capacity_ = std::max({size, 2 * capacity_, 2 * kPageBytes});
+	buffer_ = arena_.allocate<uint8_t>(capacity_);
+}
+
+/* If GCC knows a bound of the size, it emits a string instruction. That is much slower than the library. */
+[[gnu::noinline]] void StreamReader::copy_to_buffer(size_t place, std::span<const uint8_t> bytes)
+{
+	memcpy(buffer_ + place, bytes.data(), bytes.size());
+}
+
 const uint8_t *StreamReader::load(uint64_t offset, size_t needed, size_t wanted)
 {
 	loaded_ = 0;
@@ -51,18 +67,15 @@ const uint8_t *StreamReader::load(uint64_t offset, size_t needed, size_t wanted)
 	blocks_.clear();
 	if (!list_blocks(offset, size, blocks_))
 		return nullptr;
-	if (size > capacity_) {
-		arena_.release(buffer_);
-		capacity_ = std::max({size, 2 * capacity_, 2 * kPageBytes});
-		buffer_ = arena_.allocate<uint8_t>(capacity_);
-	}
+	make_room(size);
 	size_t done = 0;
 	for (uint32_t i = 0; i < blocks_.size(); i++) {
 		const size_t start = (offset + done) % kPageBytes, count = std::min(size - done, kPageBytes - start);
 		if (i + 1 < blocks_.size())
 			source_->prefetch(blocks_[i + 1], 0);
 		const auto copy = [&](const uint8_t *content) {
-			return memcpy(buffer_ + done, content + start, count) != nullptr;
+			copy_to_buffer(done, {content + start, count});
+			return true;
 		};
 		if (!source_->with_page(blocks_[i], stream_.kind, copy))
 			return nullptr;

@@ -55,6 +55,36 @@ public:
 		return load(offset, size, size + (kPageBytes - (offset + size) % kPageBytes) % kPageBytes);
 	}
 
+	/* Calls use(first record, count) for `count` records of `size` bytes. It copies only those that cross the end of
+	 * a page, so the processor can load the others while it works. `use` runs while a page is held. after_page() runs
+	 * while none is, at most 1 + kPageBytes / size records later. It returns false to stop. */
+	template <class Use, class AfterPage>
+	bool visit_records(uint64_t offset, size_t size, uint64_t count, const Use &use, const AfterPage &after_page)
+	{
+		constexpr uint64_t kBytesAtOnce = 32 * kPageBytes;
+		make_room(size);
+		size_t begun = 0; /* bytes of a record in the buffer */
+		for (const uint64_t end = offset + size * count; offset < end;) {
+			const uint64_t part_end = std::min(end, offset / kPageBytes * kPageBytes + kBytesAtOnce);
+			blocks_.clear();
+			if (!list_blocks(offset, part_end - offset, blocks_))
+				return false;
+			for (uint32_t i = 0; i < blocks_.size(); i++) {
+				const size_t start = offset % kPageBytes, bytes = std::min<uint64_t>(end - offset, kPageBytes - start);
+				const auto visit = [&](const uint8_t *content) {
+					begun = split_records({content + start, bytes}, size, begun, use);
+					return true;
+				};
+				if (i + 1 < blocks_.size())
+					source_->prefetch(blocks_[i + 1], 0);
+				if (!source_->with_page(blocks_[i], stream_.kind, visit) || !after_page())
+					return false;
+				offset += bytes;
+			}
+		}
+		return true;
+	}
+
 	/* Appends the blocks that hold these bytes. It reads only branches. */
 	bool list_blocks(uint64_t offset, size_t size, ArenaVector<Block> &blocks);
 
@@ -68,6 +98,26 @@ public:
 private:
 	const uint8_t *load(uint64_t offset, size_t needed, size_t wanted);
 	bool find_branch(uint64_t page, Block &block);
+	void make_room(size_t size); /* it empties the buffer */
+	void copy_to_buffer(size_t place, std::span<const uint8_t> bytes);
+
+	/* Returns how many bytes of a record the buffer then has. */
+	template <class Use> size_t split_records(std::span<const uint8_t> bytes, size_t size, size_t begun, const Use &use)
+	{
+		if (begun > 0) {
+			const size_t rest = std::min(size - begun, bytes.size());
+			copy_to_buffer(begun, bytes.first(rest));
+			if (begun + rest < size)
+				return begun + rest;
+			use(buffer_, 1);
+			bytes = bytes.subspan(rest);
+		}
+		const size_t whole = bytes.size() / size;
+		if (whole > 0)
+			use(bytes.data(), static_cast<uint32_t>(whole));
+		copy_to_buffer(0, bytes.subspan(whole * size));
+		return bytes.size() - whole * size;
+	}
 
 	Arena arena_;
 	Source *source_;

@@ -153,8 +153,8 @@ void prepare(CodeQuery &query, const float *rotated) noexcept
 }
 
 /* Turns eight vectors of four 8-byte words, 32 codes in all, into eight vectors
- * of 32 bytes, the k-th holding byte k of every word. Within a vector the codes
- * stand in the order of kSlotOfByte. */
+ * of 32 bytes, the k-th holding byte k of every word. The first half of a vector has
+ * the codes 0, 1, 4, 5, 8, 9 and so on, and the second half the pairs between them. */
 void transpose(const uint64_t *words, __m256i *bytes)
 {
 	__m256i a[8], b[8];
@@ -179,10 +179,6 @@ void transpose(const uint64_t *words, __m256i *bytes)
 	}
 }
 
-/* The slot whose byte ends at a place of a transposed vector. */
-constexpr uint8_t kSlotOfByte[32] = {0, 1, 4, 5, 8,  9,  12, 13, 16, 17, 20, 21, 24, 25, 28, 29,
-									 2, 3, 6, 7, 10, 11, 14, 15, 18, 19, 22, 23, 26, 27, 30, 31};
-
 /* Sums over bytes at even and odd places of a vector, 16 bits each. `all` has
  * the odd ones times 256 mixed in. */
 struct ByteSums {
@@ -196,13 +192,21 @@ struct ByteSums {
 	/* Adds all to sums[slot]. */
 	void flush(int32_t *sums) const
 	{
-		uint16_t even_places[16], odd_places[16];
-		_mm256_storeu_si256(reinterpret_cast<__m256i *>(even_places), _mm256_sub_epi16(all, _mm256_slli_epi16(odd, 8)));
-		_mm256_storeu_si256(reinterpret_cast<__m256i *>(odd_places), odd);
-		for (int i = 0; i < 16; i++) {
-			sums[kSlotOfByte[2 * i]] += even_places[i];
-			sums[kSlotOfByte[2 * i + 1]] += odd_places[i];
-		}
+		const __m256i even = _mm256_sub_epi16(all, _mm256_slli_epi16(odd, 8));
+		const __m256i pairs = _mm256_setr_epi32(0, 4, 1, 5, 2, 6, 3, 7);
+		const __m256i first = _mm256_permutevar8x32_epi32(_mm256_unpacklo_epi16(even, odd), pairs);
+		const __m256i second = _mm256_permutevar8x32_epi32(_mm256_unpackhi_epi16(even, odd), pairs);
+		add_eight(_mm256_castsi256_si128(first), sums);
+		add_eight(_mm256_extracti128_si256(first, 1), sums + 8);
+		add_eight(_mm256_castsi256_si128(second), sums + 16);
+		add_eight(_mm256_extracti128_si256(second, 1), sums + 24);
+	}
+
+private:
+	static void add_eight(__m128i words, int32_t *sums)
+	{
+		auto *place = reinterpret_cast<__m256i *>(sums);
+		_mm256_storeu_si256(place, _mm256_add_epi32(_mm256_loadu_si256(place), _mm256_cvtepu16_epi32(words)));
 	}
 };
 
