@@ -15,7 +15,7 @@ namespace vecext::ivf {
 /* A larger segment works, but it gets no more lists. */
 inline constexpr uint32_t kFullSegmentRows = uint32_t{1} << 24;
 
-/* Temporary pages with the segment number 0, which are never lost. A builder takes three times the size of its codes. */
+/* Temporary pages with the segment number 0, which are never lost. A builder takes 3 to 4 times its codes. */
 struct Scratch {
 	postings::PageReader *reader;
 	postings::PageWriter *writer;
@@ -26,7 +26,7 @@ uint64_t scratch_pages(uint64_t rows, uint32_t dimensions, uint32_t lists_per_ro
 
 struct BuildOptions {
 	uint32_t lists_per_row = 2; /* 1 or 2 */
-	/* Bytes. The full number of lists needs about 40 * sqrt(rows) * dimensions. Less than 8 MB counts as 8 MB. */
+	/* Bytes. The full number of lists needs about 16 * sqrt(rows) * dimensions. Less than 8 MB counts as 8 MB. */
 	size_t memory_limit = 0;
 	int threads = 1;
 	Interrupts interrupts = {}; /* while threads work; if they end it, the status is kCancelled */

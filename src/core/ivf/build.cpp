@@ -2,7 +2,7 @@
  * build.cpp: see vecext/ivf/build.h.
  *
  * All codes go to a spool, which is read three times: to draw a sample, to find the clusters of each row, and to
- * distribute the entries. A bucket is a range of lists that fits into memory. So no array has a place for each row.
+ * distribute the entries. A sample that does not fit into memory takes one more pass. A bucket is a range of lists that fits into memory. So no array has a place for each row.
  */
 #include "vecext/ivf/build.h"
 
@@ -47,8 +47,11 @@ public:
 	Status write(postings::SegmentWriter &segment, ListWriter &lists, StreamWriter &codes)
 	{
 		Clusters clusters(arena_, *coder_, lists.segment_mean(), rows_->size(), options_);
-		draw_sample(clusters);
+		draw_sample(clusters, *rows_);
 		Status status = clusters.learn();
+		if (status.is_ok() && clusters.sample_of_regions() > 0)
+			status = learn_regions(clusters);
+		clusters.end_learning();
 		if (status.is_ok())
 			status = assign_rows(clusters);
 		if (!status.is_ok())
@@ -69,9 +72,9 @@ private:
 		Spool *records;
 	};
 
-	template <class Use> void for_each_row(const Use &use)
+	template <class Use> void for_each_row(const Spool &rows, const Use &use)
 	{
-		Spool::Cursor cursor(*rows_);
+		Spool::Cursor cursor(rows);
 		for (uint64_t i = 0; const uint8_t *record = cursor.next(); i++) {
 			if (i % kRowsPerProgress == 0)
 				pages_->report_progress();
@@ -79,24 +82,66 @@ private:
 		}
 	}
 
-	/* Knuth's algorithm S. The places are shuffled, because rows may come in a pattern. */
-	void draw_sample(Clusters &clusters)
+	/* Knuth's algorithm S. It calls use(record, rows still missing). */
+	template <class Use>
+	void for_random_rows(const Spool &rows, uint32_t missing, std::mt19937_64 &random, const Use &use)
 	{
-		uint32_t missing = clusters.sample_size();
-		if (missing == 0)
+		uint64_t left = rows.size();
+		for_each_row(rows, [&](const uint8_t *record, const uint8_t *) {
+			if (random() % left-- < missing)
+				use(record, --missing);
+		});
+	}
+
+	/* The places are shuffled, because rows may come in a pattern. */
+	void draw_sample(Clusters &clusters, const Spool &rows)
+	{
+		const auto size = static_cast<uint32_t>(std::min<uint64_t>(clusters.sample_size(), rows.size()));
+		if (size == 0)
 			return;
-		auto *places = arena_.allocate<uint32_t>(missing);
-		std::iota(places, places + missing, 0);
-		std::mt19937_64 random(rows_->size());
-		uint64_t left = rows_->size();
-		for_each_row([&](const uint8_t *, const uint8_t *code) {
-			if (random() % left-- >= missing)
-				return;
-			uint32_t &place = places[random() % missing];
-			clusters.set_sample(place, code);
-			place = places[--missing];
+		auto *places = arena_.allocate<uint32_t>(size);
+		std::iota(places, places + size, 0);
+		std::mt19937_64 random(rows.size());
+		for_random_rows(rows, size, random, [&](const uint8_t *record, uint32_t missing) {
+			uint32_t &place = places[random() % (missing + 1)];
+			clusters.set_sample(place, record + RowEntry::kBytes);
+			place = places[missing];
 		});
 		arena_.release(places);
+	}
+
+	/* Outliers get no region. */
+	Status learn_regions(Clusters &clusters)
+	{
+		constexpr size_t kRowsAtOnce = 512;
+		const size_t code_bytes = coder_->code_bytes();
+		const std::span regions(arena_.allocate<Spool *>(clusters.count_by_direction()), clusters.count_by_direction());
+		for (Spool *&region : regions)
+			region = create_in<Spool>(arena_, arena_, scratch_, RowEntry::kBytes + code_bytes);
+		auto *codes = arena_.allocate<uint8_t>(kRowsAtOnce * code_bytes);
+		Membership found[kRowsAtOnce];
+		size_t count = 0;
+		Status status;
+		std::mt19937_64 random(~rows_->size());
+		for_random_rows(*rows_, clusters.sample_of_regions(), random, [&](const uint8_t *record, uint32_t missing) {
+			memcpy(codes + count++ * code_bytes, record + RowEntry::kBytes, code_bytes);
+			if (count < kRowsAtOnce && missing > 0)
+				return;
+			const std::span batch(found, std::exchange(count, 0));
+			if (status.is_ok())
+				status = clusters.assign(codes, batch);
+			for (size_t i = 0; i < batch.size() && status.is_ok(); i++)
+				if (batch[i].home < regions.size()) {
+					uint8_t *to = regions[batch[i].home]->append();
+					memcpy(std::fill_n(to, RowEntry::kBytes, 0), codes + i * code_bytes, code_bytes);
+				}
+		});
+		arena_.release(codes);
+		for (size_t i = 0; i < regions.size() && status.is_ok(); i++) {
+			draw_sample(clusters, *regions[i]);
+			status = clusters.learn_region(static_cast<uint32_t>(regions[i]->size()));
+		}
+		return status;
 	}
 
 	Status assign_rows(const Clusters &clusters)
@@ -155,7 +200,7 @@ private:
 	void distribute()
 	{
 		Spool::Cursor memberships(memberships_);
-		for_each_row([&](const uint8_t *row, const uint8_t *code) {
+		for_each_row(*rows_, [&](const uint8_t *row, const uint8_t *code) {
 			const auto clusters = read_as<Membership>(memberships.next());
 			EntryRecord record = {0, clusters_[clusters.home].homes++, {}, true, 0};
 			memcpy(record.row, row, sizeof record.row);
@@ -338,7 +383,7 @@ uint64_t scratch_pages(uint64_t rows, uint32_t dimensions, uint32_t lists_per_ro
 {
 	const auto pages = [](uint64_t records, size_t bytes) { return records / (kPageBytes / bytes); };
 	const size_t code = fine_code_bytes(dimensions);
-	return pages(rows, RowEntry::kBytes + code) + pages(rows, sizeof(Membership)) +
+	return pages(rows + Clusters::largest_sample(rows), RowEntry::kBytes + code) + pages(rows, sizeof(Membership)) +
 		   pages(rows * lists_per_row, sizeof(EntryRecord) + code);
 }
 

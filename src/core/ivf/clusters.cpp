@@ -2,6 +2,7 @@
 #include "core/ivf/clusters.h"
 
 #include <algorithm>
+#include <cassert>
 #include <cmath>
 #include <numeric>
 
@@ -13,10 +14,17 @@ namespace {
 
 constexpr uint32_t kFewestClusters = 16, kLeastRowsPerCluster = 32;
 constexpr uint32_t kSamplePerCluster = 40, kLeastSamplePerCluster = 8;
+constexpr uint32_t kSampleRowsPerCentre = 3; /* the centres take a quarter of the memory, and the sample the rest */
 constexpr uint32_t kTrainingSteps = 4;
 /* The centres have cells in turn, and a row looks into some of them. */
 constexpr uint32_t kCentresInCell = 32, kCentreProbes = 16;
 constexpr uint32_t kGuestsAtOnce = 2048;
+
+uint64_t wanted_clusters(uint64_t rows)
+{
+	const auto by_root = static_cast<uint64_t>(4 * std::sqrt(static_cast<double>(rows)));
+	return std::min({by_root, rows / kLeastRowsPerCluster, uint64_t{kMostClusters}});
+}
 
 /* Calls work(team, workspace). The workspace has `bytes`, and room for the cells of so many centres. */
 template <class Work>
@@ -49,17 +57,22 @@ Clusters::Clusters(Arena arena, const Coder &coder, const float *mean, uint64_t 
 {
 	const size_t row_bytes = batch::RoundedRows::bytes_per_row(coder.padded());
 	const uint64_t affordable = options.memory_limit / 4 * 3 / row_bytes;
-	const auto wanted = static_cast<uint64_t>(4 * std::sqrt(static_cast<double>(rows)));
-	const uint64_t count =
-		std::min({wanted, rows / kLeastRowsPerCluster, affordable / kLeastSamplePerCluster, uint64_t{kMostClusters}});
+	const uint64_t count = std::min(wanted_clusters(rows), affordable / kSampleRowsPerCentre);
 	if (count < kFewestClusters)
 		return;
-	count_ = static_cast<uint32_t>(count);
-	sample_size_ = static_cast<uint32_t>(std::min({rows, count * kSamplePerCluster, affordable}));
+	const uint64_t sample = std::min(rows, count * kSamplePerCluster);
+	planned_ = static_cast<uint32_t>(count);
+	sample_size_ = static_cast<uint32_t>(std::min(sample, affordable));
+	sample_of_regions_ = sample > 2 * affordable ? static_cast<uint32_t>(sample) : 0;
 	sample_ = arena.allocate<int8_t>(sample_size_ * row_bytes);
-	centres_ = arena.allocate<int8_t>(count_ * row_bytes);
+	centres_ = arena.allocate<int8_t>(planned_ * row_bytes);
 	direction_ = arena.allocate<float>(coder.padded());
 	sample_squares_ = arena.allocate<float>(sample_size_);
+}
+
+uint64_t Clusters::largest_sample(uint64_t rows)
+{
+	return std::min(rows, wanted_clusters(rows) * kSamplePerCluster);
 }
 
 void Clusters::set_sample(uint32_t place, const uint8_t *code)
@@ -68,19 +81,44 @@ void Clusters::set_sample(uint32_t place, const uint8_t *code)
 	batch::RoundedRows(sample_, coder_->padded()).set(place, direction_);
 }
 
+/* Regions differ in size, so their mean is half of what fits. */
 Status Clusters::learn()
 {
 	if (sample_size_ == 0)
 		return Status::ok();
 	learn_usual_squares();
-	const uint32_t padded = coder_->padded();
-	const auto work = [&](batch::SearchTeam &team, const batch::Workspace &workspace) {
-		count_ = batch::Cells::learn_centres(team, workspace, {sample_, padded}, sample_size_,
-											 {count_, kTrainingSteps, kCentreProbes}, {centres_, padded});
-	};
-	const Status status = with_team(options_, count_, padded, size_t{sample_size_} * 2 * sizeof(uint32_t), work);
-	arena_.release(sample_);
+	const Status status =
+		add_centres(sample_size_, sample_of_regions_ > 0 ? 2 * sample_of_regions_ / sample_size_ : planned_);
+	learned_ = 0;
 	return status;
+}
+
+Status Clusters::learn_region(uint32_t rows)
+{
+	const auto share = static_cast<uint32_t>(uint64_t{planned_} * rows / sample_of_regions_);
+	const uint32_t wanted = std::min(share, sample_size_ / kLeastSamplePerCluster);
+	return wanted > 0 ? add_centres(std::min(rows, sample_size_), wanted) : Status::ok();
+}
+
+void Clusters::end_learning()
+{
+	if (sample_size_ == 0)
+		return;
+	arena_.release(sample_);
+	arena_.release(sample_squares_);
+}
+
+Status Clusters::add_centres(uint32_t rows, uint32_t wanted)
+{
+	assert(learned_ + wanted <= planned_ && wanted <= rows);
+	const uint32_t padded = coder_->padded();
+	const batch::RoundedRows centres(batch::RoundedRows(centres_, padded)[learned_], padded);
+	const auto work = [&](batch::SearchTeam &team, const batch::Workspace &workspace) {
+		learned_ += batch::Cells::learn_centres(team, workspace, {sample_, padded}, rows,
+												{wanted, kTrainingSteps, kCentreProbes}, centres);
+		count_ = learned_;
+	};
+	return with_team(options_, wanted, padded, size_t{rows} * 2 * sizeof(uint32_t), work);
 }
 
 /* Every search scans the outliers. So each of their clusters has at most as many rows as 16 usual lists. */
@@ -97,7 +135,6 @@ void Clusters::learn_usual_squares()
 		greatest_square_ = std::max(median * kLeastFactor, squares[sample_size_ - 1 - tail]);
 	if (coder_->metric() == Metric::kL2)
 		least_square_ = std::min(median / kLeastFactor, squares[tail]);
-	arena_.release(sample_squares_);
 }
 
 Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships) const

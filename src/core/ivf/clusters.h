@@ -4,6 +4,9 @@
  * A row that lies much farther from the mean than most is likely to be among the best of any query by inner product.
  * One that lies much nearer is so by L2. Their direction says little, so these *outliers* get two clusters of their own.
  *
+ * Centres that are learned from too few rows make long lists. So if the sample does not fit into memory, learn() finds
+ * only a few *regions*. The caller divides a larger sample among them, and each region then gets its share of centres.
+ *
  * The k-means is that of batch::Cells, which has threads and destructors. They last for one call, during which only
  * BuildOptions::interrupts is called. Functions return kOutOfMemory or kCancelled.
  */
@@ -30,10 +33,21 @@ public:
 	/* Plans for so many rows, and takes the memory for a sample of them. `mean` is a point (Coder::widen()). */
 	Clusters(Arena arena, const Coder &coder, const float *mean, uint64_t rows, const BuildOptions &options);
 
+	/* With any memory. */
+	static uint64_t largest_sample(uint64_t rows);
+
 	/* Set each place below sample_size() to a random row, and then call learn(). */
 	uint32_t sample_size() const { return sample_size_; }
 	void set_sample(uint32_t place, const uint8_t *code);
 	Status learn();
+
+	/* If this is not 0, the clusters are still the regions, and so many random rows should be divided among them. */
+	uint32_t sample_of_regions() const { return sample_of_regions_; }
+	/* For a region that got `rows` of them. Set the first min(rows, sample_size()) places before. The first call
+	 * replaces the regions. */
+	Status learn_region(uint32_t rows);
+	/* Frees the sample. */
+	void end_learning();
 
 	/* The clusters of the outliers are the last ones: first the far rows, then the near ones. Clusters may be empty. */
 	uint32_t count() const { return count_ + kOutlierClusters; }
@@ -47,6 +61,7 @@ private:
 	/* Returns the row's squared distance from the mean. */
 	float find_direction(const uint8_t *code, float *direction) const;
 	void learn_usual_squares();
+	Status add_centres(uint32_t rows, uint32_t wanted);
 	void turn_away(uint32_t home, float *direction) const;
 
 	Arena arena_;
@@ -54,7 +69,8 @@ private:
 	const float *mean_;
 	BuildOptions options_;
 	uint64_t rows_;
-	uint32_t count_ = 1, sample_size_ = 0;
+	uint32_t count_ = 1, planned_ = 0, learned_ = 0;
+	uint32_t sample_size_ = 0, sample_of_regions_ = 0;
 	int8_t *sample_ = nullptr, *centres_ = nullptr; /* rounded rows */
 	float *direction_ = nullptr, *sample_squares_ = nullptr;
 	float least_square_ = 0, greatest_square_ = HUGE_VALF; /* of the rows that are no outliers */

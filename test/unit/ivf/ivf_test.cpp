@@ -196,6 +196,22 @@ TEST(Ivf, WritesTheSameBytesWithAnyThreads)
 								   [](const auto &a, const auto &b) { return a.content == b.content; }));
 }
 
+/* The least memory holds a quarter of the sample. Some rows are copies, and some are outliers. */
+TEST(Ivf, LearnsAsGoodListsInLittleMemory)
+{
+	std::vector<Values> rows = draw_vectors(14000, 2000, 300, 1);
+	const std::vector<Values> queries = take_queries(rows);
+	std::fill_n(rows.begin(), 1000, rows[0]);
+	for (size_t i = 1000; i < rows.size(); i += 200)
+		kernels().scale_f32(rows[i].data(), 10, rows[i].data(), rows[i].size());
+	DenseRows tight(Metric::kL2, rows), ample(Metric::kL2, rows);
+	ASSERT_TRUE(tight.add_segment(rows).is_ok());
+	ASSERT_TRUE(ample.add_segment(rows, {.memory_limit = 256 << 20}).is_ok());
+	EXPECT_STREQ(tight.verify().message(), "");
+	EXPECT_GE(recall_of(tight, queries), recall_of(ample, queries) - 0.02);
+	EXPECT_LT(tight.counters.coarse_codes, ample.counters.coarse_codes * 5 / 4);
+}
+
 TEST(Ivf, EndsWhenInterruptedOrWhenPagesAreReused)
 {
 	const std::vector<Values> rows = draw_vectors(2000, 64, 10, 1);
