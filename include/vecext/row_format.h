@@ -68,8 +68,11 @@ enum class Read : uint8_t {
 	kGroups,     /* the groups of each shard, not merged; their keys and aggregates take the place of columns */
 	kTextCounts, /* of each shard, a textquery and its textquery_counts() as texts; the values are a field and words */
 	/* From version 4 on: */
-	kSnapshot, /* a snapshot for each shard, and no columns; only conditions on the shard key count */
-	kWriters   /* each point has its writer before the columns; the limit is for each shard */
+	/* A snapshot for each shard, and no columns. Only conditions on the shard key count. The answer's count is above
+	 * the numbers of all the collection's shards. */
+	kSnapshot,
+	/* A point has its shard's number as its stamp, and its writer before the columns. The limit is for each shard. */
+	kWriters
 };
 
 /* kInsertNew fails if one of its points exists. Servers of version 1 refuse it. */

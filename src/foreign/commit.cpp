@@ -22,6 +22,7 @@ extern "C" {
 #include "foreign/reservations.h"
 #include "foreign/row_locks.h"
 #include "foreign/serial_reads.h"
+#include "foreign/shard_keys.h"
 #include "foreign/shard_snapshots.h"
 #include "foreign/snapshot_reads.h"
 #include "pg/arena.h"
@@ -326,7 +327,7 @@ bool note_overwritten_points(SentRows sent)
 	bool has_late_point = false;
 	if (open_scans() > 0)
 		for_each_sent_row(sent, [&](const PendingRow &row) {
-			const PointName point = {row.id, row.key};
+			const PointName point = remembered_point(row.id, row.key);
 			const int64 moment = first_read_of(row.target->remote, point).moment;
 			has_late_point = note_overwritten(row.target->remote, point, moment) || has_late_point;
 		});

@@ -36,21 +36,23 @@ constexpr long kMostReadIds = 1'000'000;
 
 struct ReadPoint {
 	StoredVersion seen;
+	int64 moment;
 	const ReadPoint *next; /* under another shard key */
 };
 
 struct ReadId {
 	IdBytes id;
-	bool is_complete; /* the id had no other points */
-	int64 moment;
+	int64 looked_up; /* the moment from which it is known that the id has no other points */
 	const ReadPoint *points;
 
-	const StoredVersion *find(const PointName &name) const
+	bool is_complete() const { return looked_up != PG_INT64_MAX; }
+
+	const ReadPoint *find(const PointName &name) const
 	{
 		const ReadPoint *point = points;
 		while (point && point->seen.point != name)
 			point = point->next;
-		return point ? &point->seen : nullptr;
+		return point;
 	}
 };
 
@@ -67,13 +69,13 @@ const ReadId *find_read_id(const ReadTable &table, const IdBytes &id)
 }
 
 /* Null if there is no room for it. */
-ReadId *enter_read_id(ReadTable *table, const IdBytes &id, int64 moment)
+ReadId *enter_read_id(ReadTable *table, const IdBytes &id)
 {
 	bool is_known = false;
 	auto *own =
 		static_cast<ReadId *>(hash_search(table->ids, &id, is_full(*table) ? HASH_FIND : HASH_ENTER, &is_known));
 	if (own && !is_known)
-		*own = {id, false, moment, nullptr};
+		*own = {id, PG_INT64_MAX, nullptr};
 	table->has_lost_ids = table->has_lost_ids || !own;
 	return own;
 }
@@ -83,8 +85,8 @@ void note_lookup(ReadTable *table, std::span<const IdBytes> ids, std::span<const
 	for (const StoredVersion &point : found)
 		note_read(table, point, open_scans());
 	for (const IdBytes &id : ids)
-		if (ReadId *own = enter_read_id(table, id, open_scans()))
-			own->is_complete = true;
+		if (ReadId *own = enter_read_id(table, id))
+			own->looked_up = Min(own->looked_up, open_scans());
 }
 
 void require_as_read(const ReadTable &table, const IdBytes &id, std::span<const StoredVersion> now)
@@ -95,6 +97,18 @@ void require_as_read(const ReadTable &table, const IdBytes &id, std::span<const 
 		if (std::ranges::none_of(std::ranges::equal_range(now, id, {}, &StoredVersion::id), is_same))
 			refuse_changed_point(table.remote, id);
 	}
+}
+
+std::span<const PointName> points_read(const RemoteTable &table, std::span<const IdBytes> ids)
+{
+	ArenaVector<PointName> points;
+	points.init(pg::context_arena(CurrentMemoryContext), 0);
+	for (const ReadTable *read = read_tables; read; read = read->next)
+		for (const IdBytes &id : is_same_collection(read->remote, table) ? ids : ids.first(0))
+			if (const ReadId *own = find_read_id(*read, id))
+				for (const ReadPoint *point = own->points; point; point = point->next)
+					points.push_back(point->seen.point);
+	return points;
 }
 
 } /* namespace */
@@ -137,8 +151,9 @@ ReadTable *read_table(Oid table, Oid user, std::string_view key_column)
 
 void note_read(ReadTable *table, const StoredVersion &seen, int64 moment)
 {
-	if (ReadId *own = enter_read_id(table, seen.point.id, moment); own && !own->is_complete && !own->find(seen.point))
-		own->points = new (MemoryContextAlloc(TopTransactionContext, sizeof(ReadPoint))) ReadPoint{seen, own->points};
+	if (ReadId *own = enter_read_id(table, seen.point.id); own && !own->is_complete() && !own->find(seen.point))
+		own->points =
+			new (MemoryContextAlloc(TopTransactionContext, sizeof(ReadPoint))) ReadPoint{seen, moment, own->points};
 }
 
 void note_target(ReadTable *table, const StoredVersion &seen, int64 moment)
@@ -152,19 +167,23 @@ void note_named_ids(ReadTable *table, std::span<const IdBytes> ids)
 	ArenaVector<IdBytes> unknown;
 	unknown.init(pg::context_arena(CurrentMemoryContext), 0);
 	for (const IdBytes &id : ids)
-		if (const ReadId *own = find_read_id(*table, id); !own || !own->is_complete)
+		if (const ReadId *own = find_read_id(*table, id); !own || !own->is_complete())
 			unknown.push_back(id);
 	note_lookup(table, unknown, StoredVersions(table->remote, table->key_column, unknown).sorted());
 }
 
 void confirm_named_ids(ReadTable *table, std::span<const IdBytes> ids)
 {
-	const std::span<const StoredVersion> now = StoredVersions(table->remote, table->key_column, ids).sorted();
+	const bool has_key = !table->key_column.empty();
+	const std::span<const StoredVersion> now =
+		has_key ? StoredVersions(table->remote, table->key_column, points_read(table->remote, ids)).sorted()
+				: StoredVersions(table->remote, table->key_column, ids).sorted();
 	for (const ReadTable *read = read_tables; read; read = read->next)
 		if (is_same_collection(read->remote, table->remote))
 			for (const IdBytes &id : ids)
 				require_as_read(*read, id, now);
-	note_lookup(table, ids, now);
+	if (!has_key)
+		note_lookup(table, ids, now);
 }
 
 bool has_first_reads(const RemoteTable &table)
@@ -189,12 +208,15 @@ FirstRead first_read_of(const RemoteTable &table, const PointName &point)
 					 errmsg("cannot write collection \"%s\" at this isolation level after reading %ld of its ids",
 							table.collection, kMostReadIds),
 					 errhint("Use smaller transactions, or READ COMMITTED.")));
-		const StoredVersion *stored = own ? own->find(point) : nullptr;
+		if (!own)
+			continue;
+		const ReadPoint *met = own->find(point);
+		const StoredVersion *stored = met ? &met->seen : nullptr;
 		if (stored && first.stored && *stored != *first.stored)
 			refuse_changed_point(table, point.id);
-		first.moment = own ? Min(first.moment, own->moment) : first.moment;
+		first.moment = Min(first.moment, met ? met->moment : own->looked_up);
 		first.stored = stored ? stored : first.stored;
-		first.was_absent = first.was_absent || (own && own->is_complete && !stored);
+		first.was_absent = first.was_absent || (own->is_complete() && !stored);
 	}
 	return first;
 }

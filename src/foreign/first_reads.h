@@ -25,10 +25,11 @@ void note_read(ReadTable *table, const StoredVersion &seen, int64 moment);
 void note_target(ReadTable *table, const StoredVersion &seen, int64 moment);
 
 /* Before a scan of these ascending ids. Its rows would not tell of points that are absent, aggregated or filtered out,
- * so this looks up the ids that are new. */
+ * so this looks up the ids that are new. The table has no shard keys. */
 void note_named_ids(ReadTable *table, std::span<const IdBytes> ids);
 
-/* The same before a scan that writes or locks. Raises 40001 if one of the points has changed since its first read. */
+/* Before a scan that writes or locks. Raises 40001 if one of the points has changed since its first read. Without shard
+ * keys, it also does the work of note_named_ids(). */
 void confirm_named_ids(ReadTable *table, std::span<const IdBytes> ids);
 
 /* ---- for commit.h ---- */
@@ -38,7 +39,7 @@ bool has_first_reads(const RemoteTable &table); /* under any name of its collect
 struct FirstRead {
 	const StoredVersion *stored = nullptr;
 	bool was_absent = false;
-	int64 moment = PG_INT64_MAX; /* when its id was first met */
+	int64 moment = PG_INT64_MAX; /* when it was first met, or found absent */
 };
 
 /* No member is set for a point that was not read. Raises 54000 if that is not known, and 40001 if two tables

@@ -24,6 +24,7 @@ extern "C" {
 #include "foreign/pending_writes.h"
 #include "foreign/remote_read.h"
 #include "foreign/serial_reads.h"
+#include "foreign/shard_keys.h"
 #include "foreign/shard_snapshots.h"
 
 namespace vecext::foreign {
@@ -150,14 +151,14 @@ private:
 		out.field(key);
 		out.number(0);
 		out.number(0);
-		return target_->form.kind != rows::Write::kInsertNew || !point_exists({id_of_bytes(*id), key});
+		return target_->form.kind != rows::Write::kInsertNew || !point_exists(remembered_point(id_of_bytes(*id), key));
 	}
 
 	bool point_exists(const PointName &point) const
 	{
 		if (const std::optional<PointState> written = WrittenPoints(target_->remote, InvalidCommandId).state_of(point))
 			return written->kind != rows::Write::kDelete;
-		StoredVersions stored(target_->remote, target_->form.key_column, {&point.id, 1}, serial_);
+		StoredVersions stored(target_->remote, target_->form.key_column, std::span(&point, 1), serial_);
 		StoredVersion found{};
 		while (stored.next(&found))
 			if (found.point == point) {

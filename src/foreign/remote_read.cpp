@@ -15,6 +15,7 @@ extern "C" {
 #include "foreign/client.h"
 #include "foreign/collations.h"
 #include "foreign/serial_reads.h"
+#include "foreign/shard_keys.h"
 #include "hnsw/pages/options.h"
 #include "inverted/pages/options.h"
 #include "pg/arena.h"
@@ -331,14 +332,26 @@ void RemoteRead::sort_all()
 
 /* ---- versions ---- */
 
-StoredVersions::StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids,
+StoredVersions::StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids)
+{
+	begin({.table = table, .columns = nullptr, .has_key = !key_column.empty(), .ids = ids}, key_column);
+}
+
+StoredVersions::StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const PointName> points,
 							   SerialTable *serial)
+{
+	ReadRequest request = read_of_points(table, key_column, points);
+	request.serial = serial;
+	begin(request, key_column);
+}
+
+void StoredVersions::begin(ReadRequest request, std::string_view key_column)
 {
 	columns_.add("version", "bigint");
 	if (!key_column.empty())
 		columns_.add(key_column, "jsonb");
-	read_.emplace(ReadRequest{
-		.table = table, .columns = &columns_, .has_key = !key_column.empty(), .ids = ids, .serial = serial});
+	request.columns = &columns_;
+	read_.emplace(request);
 }
 
 bool StoredVersions::next(StoredVersion *found)

@@ -70,6 +70,9 @@ public:
 	/* The row lasts until the next call. */
 	bool next(RemoteRow *row);
 
+	/* The number at the head of the last answer. */
+	uint64 count() const { return count_; }
+
 	/* Frees a temporary file. */
 	void end();
 
@@ -116,17 +119,23 @@ struct StoredVersion {
 	std::pair<IdBytes, uint64> rank() const { return {point.id, version}; }
 };
 
-/* The points that have these ids, under any shard key. `key_column` is empty for none. */
+/* `key_column` is empty for none. */
 class StoredVersions {
 public:
-	StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids,
+	/* The points that have these ascending ids, under any shard key. */
+	StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids);
+	/* The points that read_of_points() gives (shard_keys.h). */
+	StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const PointName> points,
 				   SerialTable *serial = nullptr);
+
 	bool next(StoredVersion *found);
 
 	/* All that are left, by their rank(), in the current memory context. */
 	std::span<const StoredVersion> sorted();
 
 private:
+	void begin(ReadRequest request, std::string_view key_column);
+
 	ReadColumns columns_;
 	std::optional<RemoteRead> read_;
 };

@@ -43,11 +43,11 @@ LockedTable *locked_tables; /* in TopTransactionContext */
 
 void check_locks_of(const LockedTable &table)
 {
-	ArenaVector<IdBytes> ids;
-	ids.init(pg::context_arena(CurrentMemoryContext), table.in_order.size());
+	ArenaVector<PointName> points;
+	points.init(pg::context_arena(CurrentMemoryContext), table.in_order.size());
 	for (const RowLock *lock : table.in_order)
-		ids.push_back(lock->seen.point.id);
-	StoredVersions stored(table.remote, table.key_column, sorted_once(ids));
+		points.push_back(lock->seen.point);
+	StoredVersions stored(table.remote, table.key_column, points);
 	for (StoredVersion now{}; stored.next(&now); require_reservations())
 		if (auto *lock = static_cast<RowLock *>(hash_search(table.points, &now.point, HASH_FIND, nullptr)))
 			lock->is_confirmed = lock->seen.version == now.version && lock->seen.stamp == now.stamp;

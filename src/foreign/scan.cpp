@@ -21,6 +21,7 @@ extern "C" {
 #include "foreign/own_tables.h"
 #include "foreign/row_locks.h"
 #include "foreign/serial_reads.h"
+#include "foreign/shard_keys.h"
 #include "foreign/shard_snapshots.h"
 #include "foreign/snapshot_reads.h"
 
@@ -208,18 +209,21 @@ private:
 
 	void remember_ids(std::span<const IdBytes> ids) const
 	{
-		if (!is_target_ && !plan_.locks_rows)
-			return note_named_ids(reads_, ids);
-		check_snapshot_reads(table_, key_column(), ids);
-		confirm_named_ids(reads_, ids);
+		if (is_target_ || plan_.locks_rows) {
+			check_snapshot_reads(table_, key_column(), ids);
+			confirm_named_ids(reads_, ids);
+		} else if (!key_) {
+			note_named_ids(reads_, ids);
+		}
 	}
 
-	/* A request that the COMMIT repeats needs no snapshot. Nor do named ids, whose versions tell all. */
+	/* A request that the COMMIT repeats needs no snapshot. Nor do named ids, whose versions tell all. But with shard
+	 * keys, an id names no point. */
 	void remember_request(ReadRequest *request)
 	{
 		count_serial_scan();
 		request->serial = is_search() ? nullptr : serial_;
-		is_open_scan_ = !request->ids && !request->serial;
+		is_open_scan_ = (!request->ids || key_) && !request->serial;
 		if (request->ids)
 			remember_ids(*request->ids);
 		if (is_open_scan_)
@@ -232,7 +236,7 @@ private:
 		const rows::Field version = row.field(version_place_), key = key_ ? row.field(key_place_) : std::nullopt;
 		if (!version)
 			return;
-		const StoredVersion seen = {{row.name.id, key}, version_in(*version), row.stamp};
+		const StoredVersion seen = {remembered_point(row.name.id, key), version_in(*version), row.stamp};
 		if (locks_)
 			lock_row(locks_, seen, key);
 		if (reads_)

@@ -85,12 +85,9 @@ int64 repeat_read_at(int64 place)
 
 void check_found_points(const SerialTable &table, std::span<const StoredVersion> found)
 {
-	ArenaVector<IdBytes> ids;
-	ids.init(pg::context_arena(CurrentMemoryContext), found.size());
-	for (const StoredVersion &seen : found)
-		ids.push_back(seen.id());
-	const std::span<const StoredVersion> stored =
-		StoredVersions(table.remote, table.key_column, sorted_once(ids)).sorted();
+	const std::span points(static_cast<PointName *>(palloc(sizeof(PointName) * found.size())), found.size());
+	std::ranges::transform(found, points.begin(), &StoredVersion::point);
+	const std::span<const StoredVersion> stored = StoredVersions(table.remote, table.key_column, points).sorted();
 	for (const StoredVersion &seen : found)
 		if (std::ranges::count(std::ranges::equal_range(stored, seen.rank(), {}, &StoredVersion::rank), seen) == 0)
 			refuse_changed_read(table);

@@ -19,6 +19,7 @@ extern "C" {
 #include "foreign/client.h"
 #include "foreign/first_reads.h"
 #include "foreign/reservations.h"
+#include "foreign/shard_keys.h"
 #include "foreign/transaction.h"
 #include "pg/arena.h"
 
@@ -38,7 +39,8 @@ struct ScannedTable {
 	int64 first_scan;
 	ArenaVector<ShardSnapshot> snapshots{}; /* sorted by key; each key has those of its first scan */
 	ArenaVector<PointName> overwritten{};
-	bool lacks_snapshot = false; /* because its request has failed */
+	std::optional<uint64> first_new_shard{}; /* after the first scan; unset if the server has not answered */
+	bool lacks_snapshot = false;             /* because its request has failed */
 	ScannedTable *next = nullptr;
 
 	auto snapshots_of(uint64 key_hash) const
@@ -115,26 +117,25 @@ void take_snapshots(ScannedTable *table, const ReadRequest &scan)
 	MemoryContextSwitchTo(before);
 	if (!fresh.empty())
 		std::ranges::sort(table->snapshots, {}, &ShardSnapshot::key_hash);
+	if (failure.sqlstate == 0 && !table->first_new_shard)
+		table->first_new_shard = read.count();
 	const bool is_old =
 		failure.body.ends_with(rows::kUnknownSnapshotVersion) || failure.body.ends_with(rows::kUnknownVersion);
 	table->lacks_snapshot = table->lacks_snapshot || (failure.sqlstate != 0 && !is_old);
 }
 
-/* The points are sorted by id. One under a key that no scan has covered needs no snapshot. */
+/* The points are sorted by id. One under a key that the scans have left out needs no snapshot, unless that key is new. */
 void check_writers(const ScannedTable &table, std::span<const PointName> points)
 {
-	const std::span ids(static_cast<IdBytes *>(palloc(sizeof(IdBytes) * points.size())), points.size());
-	std::ranges::transform(points, ids.begin(), &PointName::id);
 	const bool has_key = !table.key_column.empty();
 	ReadColumns columns;
 	if (has_key)
 		columns.add(table.key_column, "jsonb");
-	RemoteRead read({.table = table.remote,
-					 .columns = &columns,
-					 .has_key = has_key,
-					 .kind = rows::Read::kWriters,
-					 .limit = kWritersAtOnce,
-					 .ids = sorted_once(ids)});
+	ReadRequest request = read_of_points(table.remote, table.key_column, points);
+	request.columns = &columns;
+	request.kind = rows::Read::kWriters;
+	request.limit = kWritersAtOnce;
+	RemoteRead read(request);
 	for (RemoteRow row{}; read.next(&row);) {
 		const PointName point = {row.name.id, has_key ? row.field(1) : std::nullopt};
 		if (std::ranges::count(std::ranges::equal_range(points, point.id, {}, &PointName::id), point) == 0)
@@ -142,7 +143,8 @@ void check_writers(const ScannedTable &table, std::span<const PointName> points)
 		const std::string_view writer = row.field(0).value_or("");
 		const auto shows_row = [&](const ShardSnapshot &own) { return shows_writer(own.bytes, writer); };
 		const auto snapshots = table.snapshots_of(row.name.key_hash);
-		if (table.lacks_snapshot || (!snapshots.empty() && std::ranges::none_of(snapshots, shows_row)))
+		const bool is_covered = !snapshots.empty() || row.stamp >= table.first_new_shard;
+		if (table.lacks_snapshot || (is_covered && std::ranges::none_of(snapshots, shows_row)))
 			refuse_changed_point(table.remote, row.name.id);
 	}
 }
@@ -169,7 +171,7 @@ bool note_overwritten(const RemoteTable &table, const PointName &point, int64 fi
 {
 	bool is_noted = false;
 	for (ScannedTable *read = scanned.tables; read; read = read->next)
-		if (read->first_scan < first_read && (read->lacks_snapshot || !read->snapshots.empty()) &&
+		if (read->first_scan < first_read && (read->lacks_snapshot || read->first_new_shard) &&
 			is_same_collection(read->remote, table)) {
 			read->overwritten.push_back(point);
 			is_noted = true;

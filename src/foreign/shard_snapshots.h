@@ -15,7 +15,7 @@
 
 namespace vecext::foreign {
 
-/* Before each scan that names no ids. `key_column` is empty for none. It raises no failure of the server, but a COMMIT
+/* Before each scan that names no points. `key_column` is empty for none. It raises no failure of the server, but a COMMIT
  * that needs the missing snapshot is refused. */
 void begin_open_scan(Oid table, Oid user, std::string_view key_column, const ReadRequest &scan);
 

@@ -15,6 +15,7 @@ extern "C" {
 #include "foreign/first_reads.h"
 #include "foreign/row_locks.h"
 #include "foreign/serial_reads.h"
+#include "foreign/shard_keys.h"
 #include "foreign/shard_snapshots.h"
 #include "foreign/snapshot_reads.h"
 #include "foreign/view_plans.h"
@@ -55,6 +56,7 @@ void at_transaction_event(XactEvent event, void *)
 	end_snapshot_reads();
 	end_shard_snapshots();
 	end_serial_reads(!is_ahead);
+	forget_shard_keys();
 	forget_aliases(event == XACT_EVENT_ABORT);
 	renew_all_plans(PlanSource::kWrapperForWrites);
 }

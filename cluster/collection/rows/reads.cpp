@@ -201,7 +201,7 @@ public:
 			bytes += kHeadBytes + found.row.fields.size();
 		std::string out;
 		out.reserve(bytes);
-		rows::put_number(out, query_->kind == rows::Read::kCount ? count_ : rows_.size());
+		rows::put_number(out, count_of_answer());
 		rows::put_field(out, next_ ? rows::Field(write_cursor(*next_)) : std::nullopt);
 		for (const ShardRow &found : rows_) {
 			rows::put_field(out, postgres::binary_point_id(found.row.id));
@@ -213,6 +213,14 @@ public:
 	}
 
 private:
+	uint64_t count_of_answer() const
+	{
+		if (query_->kind != rows::Read::kSnapshot)
+			return query_->kind == rows::Read::kCount ? count_ : rows_.size();
+		const auto &shards = state_.shards.all();
+		return shards.empty() ? 0 : uint64_t{shards.rbegin()->first} + 1;
+	}
+
 	bool precedes(const PointId &a, const PointId &b) const
 	{
 		return query_->kind == rows::Read::kScanDown ? b < a : a < b;
@@ -234,7 +242,7 @@ private:
 		const std::string key = key_text(part);
 		const uint64_t hash =
 			key.empty() ? 0 : sip_hash(reinterpret_cast<const unsigned char *>(key.data()), key.size());
-		const uint64_t stamp = row_stamp(state_, part.shard);
+		const uint64_t stamp = query_->kind == rows::Read::kWriters ? part.shard : row_stamp(state_, part.shard);
 		count_ += found.count;
 		for (shard::Row &row : found.rows) {
 			const rows::Field bytes = rows::Reader(row.fields).field();

@@ -2,7 +2,8 @@
  * build.cpp: see vecext/ivf/build.h.
  *
  * All codes go to a spool, which is read three times: to draw a sample, to find the clusters of each row, and to
- * distribute the entries. A sample that does not fit into memory takes one more pass. A bucket is a range of lists that fits into memory. So no array has a place for each row.
+ * distribute the entries. A sample that does not fit into memory takes one more pass. A bucket is a range of lists
+ * that fits into memory. So no array has a place for each row.
  */
 #include "vecext/ivf/build.h"
 

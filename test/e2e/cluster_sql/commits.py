@@ -297,20 +297,34 @@ def test_a_random_write_fails_only_if_its_own_point_has_changed(servers, pair, s
     third.connection.close()
 
 
-def test_a_scan_guards_only_the_points_of_its_shard_keys(peers):
-    sql, other, tenants = Session(peers[0]), Session(peers[-1]), ("a", "b")
+def test_random_scans_guard_the_points_of_their_shard_keys(peers, seeds):
+    """Each key has the same ids. A rival may create its key after the scans."""
+    sql, other, table = Session(peers[0]), Session(peers[-1]), "qdrant_remote.rented"
     sql.create("rented", sharding_method="custom")
-    for tenant in tenants:
-        peers[0].put("/collections/rented/shards", {"shard_key": tenant})
-    upsert = "INSERT INTO qdrant_remote.rented (id, shard_key, payload) VALUES (1, '\"{}\"', '{{\"n\": {}}}')".format
-    for turn, (scanned, changed, written) in enumerate(itertools.product(tenants, repeat=3)):
-        sql(f"""BEGIN ISOLATION LEVEL REPEATABLE READ;
-            SELECT FROM qdrant_remote.rented WHERE shard_key = '"{scanned}"' AND payload ? 'owner'""")
-        other(upsert(changed, turn))
-        if scanned == changed == written:
-            sql.refuses("40001", f"{upsert(written, -1)}; COMMIT")
+    upsert = f"INSERT INTO {table} (id, shard_key, payload) VALUES ({{}}, '{{}}', '{{{{\"n\": {{}}}}}}')".format
+    for key in (1, 2):
+        peers[0].put("/collections/rented/shards", {"shard_key": key})
+        other(f"{upsert(1, key, 0)}; {upsert(2, key, 0)}")
+    scans = {
+        "shard_key = '1'": {1},
+        "shard_key = '2' AND payload ? 'x'": {2},
+        "shard_key = '1' OR payload ? 'x'": {1, 2},
+    }
+    for turn, (seed, step) in enumerate(itertools.product(seeds, range(40)), 3):
+        draw = random.Random(f"{seed} {step}")
+        conditions = draw.sample(sorted(scans), draw.randrange(1, 3))
+        changed, written = ((draw.choice((1, 1, 2)), draw.choice((1, 2))) for _ in range(2))
+        sql("BEGIN ISOLATION LEVEL REPEATABLE READ")
+        for condition in conditions:
+            sql(f"SELECT FROM {table} WHERE ({condition}) AND {draw.choice(('true', 'id IN (1, 2)'))}")
+        if step == 0:
+            changed = written = (1, turn)
+            peers[0].put("/collections/rented/shards", {"shard_key": turn})
+        other(upsert(*changed, turn))
+        if changed == written and (step == 0 or any(written[1] in scans[each] for each in conditions)):
+            sql.refuses("40001", f"{upsert(*written, -turn)}; COMMIT")
         else:
-            sql(f"{upsert(written, -1)}; COMMIT")
+            sql(f"{upsert(*written, -turn)}; COMMIT")
 
 
 def test_serializable_checks_each_pass_of_a_scan_and_reads_after_read_only(pair):
@@ -718,3 +732,20 @@ def test_large_commits_are_whole(pair):
         commits = [pool.submit(sql, "COMMIT") for sql in pair]
     same([error.sqlstate for commit in commits if (error := commit.exception())], ["40001"])
     same(pair[0]("SELECT payload ->> 'n', count(*) FROM banks.east GROUP BY 1"), [("1", 60000)])
+
+
+def test_repeatable_read_asks_only_the_shards_of_its_keys(peers):
+    sql, table = Session(peers[0]), "qdrant_remote.placed"
+    sql.create("placed", sharding_method="custom")
+    for key, peer in enumerate((peers[0], peers[-1])):
+        peers[0].put("/collections/placed/shards", {"shard_key": key, "placement": [peer.id]})
+    sql(f"INSERT INTO {table} (id, shard_key) VALUES (1, '0'), (2, '0'), (3, '0'), (1, '1')")
+    peers[-1].stop()
+    try:
+        own = f"{table} WHERE shard_key = '0'"
+        sql(f"""BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM {own};
+            SELECT FROM {own} AND id IN (1, 3) FOR UPDATE; DELETE FROM {own} AND id IN (1, 2);
+            INSERT INTO {table} (id, shard_key) VALUES (4, '0') ON CONFLICT DO NOTHING; COMMIT""")
+        same(sql.one(f"SELECT count(*) FROM {own}"), 2)
+    finally:
+        peers[-1].start()
