@@ -68,8 +68,8 @@ enum class Read : uint8_t {
 	kGroups,     /* the groups of each shard, not merged; their keys and aggregates take the place of columns */
 	kTextCounts, /* of each shard, a textquery and its textquery_counts() as texts; the values are a field and words */
 	/* From version 4 on: */
-	/* A snapshot for each shard, and no columns. Only conditions on the shard key count. The answer's count is above
-	 * the numbers of all the collection's shards. */
+	/* Each shard has its snapshot before the columns. Only the shard key counts, as a column and in conditions. The
+	 * answer's count is above the numbers of all the collection's shards. */
 	kSnapshot,
 	/* A point has its shard's number as its stamp, and its writer before the columns. The limit is for each shard. */
 	kWriters

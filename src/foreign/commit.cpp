@@ -129,7 +129,7 @@ private:
 		const auto id_of = [](const PointHistory *point) { return point->name.id; };
 		const std::span ids(static_cast<IdBytes *>(palloc(sizeof(IdBytes) * points.size())), points.size());
 		std::ranges::transform(points, ids.begin(), id_of);
-		StoredVersions stored(target.remote, target.form.key_column, sorted_once(ids));
+		StoredVersions stored(target.remote, target.form.key_column, {sorted_once(ids)});
 		for (StoredVersion found{}; stored.next(&found);)
 			for (const PointHistory *point : std::ranges::equal_range(points, found.point.id, {}, id_of)) {
 				if (point->name != found.point)

@@ -80,35 +80,28 @@ ReadId *enter_read_id(ReadTable *table, const IdBytes &id)
 	return own;
 }
 
-void note_lookup(ReadTable *table, std::span<const IdBytes> ids, std::span<const StoredVersion> found)
+void note_lookup(ReadTable *table, const IdsUnderKeys &named, std::span<const StoredVersion> found)
 {
 	for (const StoredVersion &point : found)
 		note_read(table, point, open_scans());
-	for (const IdBytes &id : ids)
+	if (named.keys)
+		return;
+	for (const IdBytes &id : named.ids)
 		if (ReadId *own = enter_read_id(table, id))
 			own->looked_up = Min(own->looked_up, open_scans());
 }
 
-void require_as_read(const ReadTable &table, const IdBytes &id, std::span<const StoredVersion> now)
+void require_as_read(const ReadTable &table, const IdsUnderKeys &named, std::span<const StoredVersion> now)
 {
-	const ReadId *own = find_read_id(table, id);
-	for (const ReadPoint *point = own ? own->points : nullptr; point; point = point->next) {
-		const auto is_same = [&](const StoredVersion &stored) { return stored.version == point->seen.version; };
-		if (std::ranges::none_of(std::ranges::equal_range(now, id, {}, &StoredVersion::id), is_same))
-			refuse_changed_point(table.remote, id);
+	for (const IdBytes &id : named.ids) {
+		const ReadId *own = find_read_id(table, id);
+		for (const ReadPoint *point = own ? own->points : nullptr; point; point = point->next) {
+			const StoredVersion &seen = point->seen;
+			const auto same = std::ranges::equal_range(now, seen.rank(), {}, &StoredVersion::rank);
+			if (named.has_key(seen.point.key_hash) && std::ranges::count(same, seen.point, &StoredVersion::point) == 0)
+				refuse_changed_point(table.remote, id);
+		}
 	}
-}
-
-std::span<const PointName> points_read(const RemoteTable &table, std::span<const IdBytes> ids)
-{
-	ArenaVector<PointName> points;
-	points.init(pg::context_arena(CurrentMemoryContext), 0);
-	for (const ReadTable *read = read_tables; read; read = read->next)
-		for (const IdBytes &id : is_same_collection(read->remote, table) ? ids : ids.first(0))
-			if (const ReadId *own = find_read_id(*read, id))
-				for (const ReadPoint *point = own->points; point; point = point->next)
-					points.push_back(point->seen.point);
-	return points;
 }
 
 } /* namespace */
@@ -162,28 +155,24 @@ void note_target(ReadTable *table, const StoredVersion &seen, int64 moment)
 		note_read(table, seen, moment);
 }
 
-void note_named_ids(ReadTable *table, std::span<const IdBytes> ids)
+void note_named_ids(ReadTable *table, const IdsUnderKeys &named)
 {
-	ArenaVector<IdBytes> unknown;
-	unknown.init(pg::context_arena(CurrentMemoryContext), 0);
-	for (const IdBytes &id : ids)
+	ArenaVector<IdBytes> ids;
+	ids.init(pg::context_arena(CurrentMemoryContext), 0);
+	for (const IdBytes &id : named.ids)
 		if (const ReadId *own = find_read_id(*table, id); !own || !own->is_complete())
-			unknown.push_back(id);
+			ids.push_back(id);
+	const IdsUnderKeys unknown = {ids, named.keys};
 	note_lookup(table, unknown, StoredVersions(table->remote, table->key_column, unknown).sorted());
 }
 
-void confirm_named_ids(ReadTable *table, std::span<const IdBytes> ids)
+void confirm_named_ids(ReadTable *table, const IdsUnderKeys &named)
 {
-	const bool has_key = !table->key_column.empty();
-	const std::span<const StoredVersion> now =
-		has_key ? StoredVersions(table->remote, table->key_column, points_read(table->remote, ids)).sorted()
-				: StoredVersions(table->remote, table->key_column, ids).sorted();
+	const std::span<const StoredVersion> now = StoredVersions(table->remote, table->key_column, named).sorted();
 	for (const ReadTable *read = read_tables; read; read = read->next)
-		if (is_same_collection(read->remote, table->remote))
-			for (const IdBytes &id : ids)
-				require_as_read(*read, id, now);
-	if (!has_key)
-		note_lookup(table, ids, now);
+		if (read->key_column.empty() == table->key_column.empty() && is_same_collection(read->remote, table->remote))
+			require_as_read(*read, named, now);
+	note_lookup(table, named, now);
 }
 
 bool has_first_reads(const RemoteTable &table)

@@ -24,13 +24,12 @@ void note_read(ReadTable *table, const StoredVersion &seen, int64 moment);
 /* The same for a row of an UPDATE or a DELETE. That carries its own version, so it is no loss if there is no room. */
 void note_target(ReadTable *table, const StoredVersion &seen, int64 moment);
 
-/* Before a scan of these ascending ids. Its rows would not tell of points that are absent, aggregated or filtered out,
- * so this looks up the ids that are new. The table has no shard keys. */
-void note_named_ids(ReadTable *table, std::span<const IdBytes> ids);
+/* Before a scan of these points. Its rows would not tell of points that are absent, aggregated or filtered out, so this
+ * looks up the ids that are new. With shard keys it notes only stored points, and shard_snapshots.h guards the rest. */
+void note_named_ids(ReadTable *table, const IdsUnderKeys &named);
 
-/* Before a scan that writes or locks. Raises 40001 if one of the points has changed since its first read. Without shard
- * keys, it also does the work of note_named_ids(). */
-void confirm_named_ids(ReadTable *table, std::span<const IdBytes> ids);
+/* The same before a scan that writes or locks. Raises 40001 if one of the points has changed since its first read. */
+void confirm_named_ids(ReadTable *table, const IdsUnderKeys &named);
 
 /* ---- for commit.h ---- */
 

@@ -158,7 +158,8 @@ private:
 	{
 		if (const std::optional<PointState> written = WrittenPoints(target_->remote, InvalidCommandId).state_of(point))
 			return written->kind != rows::Write::kDelete;
-		StoredVersions stored(target_->remote, target_->form.key_column, std::span(&point, 1), serial_);
+		StoredVersions stored(target_->remote, target_->form.key_column,
+							  {{&point.id, 1}, std::span(&point.key_hash, 1)}, serial_);
 		StoredVersion found{};
 		while (stored.next(&found))
 			if (found.point == point) {

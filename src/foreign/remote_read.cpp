@@ -332,25 +332,15 @@ void RemoteRead::sort_all()
 
 /* ---- versions ---- */
 
-StoredVersions::StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids)
-{
-	begin({.table = table, .columns = nullptr, .has_key = !key_column.empty(), .ids = ids}, key_column);
-}
-
-StoredVersions::StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const PointName> points,
+StoredVersions::StoredVersions(const RemoteTable &table, std::string_view key_column, const IdsUnderKeys &points,
 							   SerialTable *serial)
-{
-	ReadRequest request = read_of_points(table, key_column, points);
-	request.serial = serial;
-	begin(request, key_column);
-}
-
-void StoredVersions::begin(ReadRequest request, std::string_view key_column)
 {
 	columns_.add("version", "bigint");
 	if (!key_column.empty())
 		columns_.add(key_column, "jsonb");
+	ReadRequest request = read_of_points(table, key_column, points);
 	request.columns = &columns_;
+	request.serial = serial;
 	read_.emplace(request);
 }
 

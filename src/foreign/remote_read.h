@@ -6,6 +6,8 @@
  */
 #pragma once
 
+#include <algorithm>
+
 #include "foreign/row_sorter.h"
 
 #include "foreign/options.h"
@@ -119,23 +121,25 @@ struct StoredVersion {
 	std::pair<IdBytes, uint64> rank() const { return {point.id, version}; }
 };
 
+/* The points that have one of the ids and one of the shard keys. Both lists ascend. */
+struct IdsUnderKeys {
+	std::span<const IdBytes> ids;
+	std::optional<std::span<const uint64>> keys{}; /* hashes that shard_keys.h knows; unset for all keys */
+
+	bool has_key(uint64 hash) const { return !keys || std::ranges::binary_search(*keys, hash); }
+};
+
 /* `key_column` is empty for none. */
 class StoredVersions {
 public:
-	/* The points that have these ascending ids, under any shard key. */
-	StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids);
-	/* The points that read_of_points() gives (shard_keys.h). */
-	StoredVersions(const RemoteTable &table, std::string_view key_column, std::span<const PointName> points,
+	StoredVersions(const RemoteTable &table, std::string_view key_column, const IdsUnderKeys &points,
 				   SerialTable *serial = nullptr);
-
 	bool next(StoredVersion *found);
 
 	/* All that are left, by their rank(), in the current memory context. */
 	std::span<const StoredVersion> sorted();
 
 private:
-	void begin(ReadRequest request, std::string_view key_column);
-
 	ReadColumns columns_;
 	std::optional<RemoteRead> read_;
 };

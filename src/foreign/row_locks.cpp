@@ -12,6 +12,7 @@ extern "C" {
 #include "foreign/own_tables.h"
 #include "foreign/pending_writes.h"
 #include "foreign/reservations.h"
+#include "foreign/shard_keys.h"
 #include "foreign/transaction.h"
 #include "pg/arena.h"
 
@@ -47,7 +48,7 @@ void check_locks_of(const LockedTable &table)
 	points.init(pg::context_arena(CurrentMemoryContext), table.in_order.size());
 	for (const RowLock *lock : table.in_order)
 		points.push_back(lock->seen.point);
-	StoredVersions stored(table.remote, table.key_column, points);
+	StoredVersions stored(table.remote, table.key_column, ids_under_keys(points));
 	for (StoredVersion now{}; stored.next(&now); require_reservations())
 		if (auto *lock = static_cast<RowLock *>(hash_search(table.points, &now.point, HASH_FIND, nullptr)))
 			lock->is_confirmed = lock->seen.version == now.version && lock->seen.stamp == now.stamp;

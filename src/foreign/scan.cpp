@@ -207,27 +207,26 @@ private:
 
 	bool is_search() const { return plan_.kind == rows::Read::kNearest; }
 
-	void remember_ids(std::span<const IdBytes> ids) const
+	void remember_ids(const IdsUnderKeys &named) const
 	{
-		if (is_target_ || plan_.locks_rows) {
-			check_snapshot_reads(table_, key_column(), ids);
-			confirm_named_ids(reads_, ids);
-		} else if (!key_) {
-			note_named_ids(reads_, ids);
-		}
+		if (!is_target_ && !plan_.locks_rows)
+			return note_named_ids(reads_, named);
+		check_snapshot_reads(table_, key_column(), named.ids);
+		confirm_named_ids(reads_, named);
 	}
 
 	/* A request that the COMMIT repeats needs no snapshot. Nor do named ids, whose versions tell all. But with shard
-	 * keys, an id names no point. */
+	 * keys, only the snapshot's answer tells which points they name. */
 	void remember_request(ReadRequest *request)
 	{
 		count_serial_scan();
 		request->serial = is_search() ? nullptr : serial_;
 		is_open_scan_ = (!request->ids || key_) && !request->serial;
-		if (request->ids)
-			remember_ids(*request->ids);
+		std::span<const uint64> keys;
 		if (is_open_scan_)
-			begin_open_scan(plan_.table, plan_.user, key_column(), *request);
+			keys = begin_open_scan(plan_.table, plan_.user, key_column(), *request);
+		if (request->ids)
+			remember_ids({*request->ids, key_ ? std::optional(keys) : std::nullopt});
 	}
 
 	/* A pending insert has no version. */

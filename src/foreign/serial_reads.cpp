@@ -17,6 +17,7 @@ extern "C" {
 #include "foreign/reservations.h"
 #include "foreign/row_log.h"
 #include "foreign/serial_commits.h"
+#include "foreign/shard_keys.h"
 #include "foreign/transaction.h"
 #include "pg/arena.h"
 
@@ -87,7 +88,8 @@ void check_found_points(const SerialTable &table, std::span<const StoredVersion>
 {
 	const std::span points(static_cast<PointName *>(palloc(sizeof(PointName) * found.size())), found.size());
 	std::ranges::transform(found, points.begin(), &StoredVersion::point);
-	const std::span<const StoredVersion> stored = StoredVersions(table.remote, table.key_column, points).sorted();
+	const std::span<const StoredVersion> stored =
+		StoredVersions(table.remote, table.key_column, ids_under_keys(points)).sorted();
 	for (const StoredVersion &seen : found)
 		if (std::ranges::count(std::ranges::equal_range(stored, seen.rank(), {}, &StoredVersion::rank), seen) == 0)
 			refuse_changed_read(table);

@@ -30,13 +30,10 @@ const KnownKey *find_known_key(uint64 hash)
 }
 
 /* `key_column = ANY (keys)`, or no condition if a key is not known. */
-SentTrees condition_on_keys(std::string_view key_column, std::span<const PointName> points)
+SentTrees condition_on_keys(std::string_view key_column, std::span<const uint64> hashes)
 {
-	const std::span hashes(static_cast<uint64 *>(palloc(sizeof(uint64) * points.size())), points.size());
-	std::ranges::transform(points, hashes.begin(), &PointName::key_hash);
-	std::ranges::sort(hashes);
 	const Message keys, value, tree;
-	for (const uint64 hash : std::span(hashes.begin(), std::ranges::unique(hashes).begin())) {
+	for (const uint64 hash : hashes) {
 		const KnownKey *key = find_known_key(hash);
 		if (!key)
 			return {};
@@ -76,15 +73,24 @@ PointName remembered_point(const IdBytes &id, rows::Field key)
 	return point;
 }
 
-ReadRequest read_of_points(const RemoteTable &table, std::string_view key_column, std::span<const PointName> points)
+IdsUnderKeys ids_under_keys(std::span<const PointName> points)
 {
 	const std::span ids(static_cast<IdBytes *>(palloc(sizeof(IdBytes) * points.size())), points.size());
+	const std::span hashes(static_cast<uint64 *>(palloc(sizeof(uint64) * points.size())), points.size());
 	std::ranges::transform(points, ids.begin(), &PointName::id);
+	std::ranges::transform(points, hashes.begin(), &PointName::key_hash);
+	std::ranges::sort(hashes);
+	return {sorted_once(ids), std::span(hashes.begin(), std::ranges::unique(hashes).begin())};
+}
+
+ReadRequest read_of_points(const RemoteTable &table, std::string_view key_column, const IdsUnderKeys &points)
+{
+	const bool names_keys = !key_column.empty() && points.keys;
 	return {.table = table,
 			.columns = nullptr,
 			.has_key = !key_column.empty(),
-			.ids = sorted_once(ids),
-			.conditions = key_column.empty() ? SentTrees{} : condition_on_keys(key_column, points)};
+			.ids = names_keys && points.keys->empty() ? points.ids.first(0) : points.ids,
+			.conditions = names_keys ? condition_on_keys(key_column, *points.keys) : SentTrees{}};
 }
 
 void forget_shard_keys()

@@ -12,9 +12,11 @@ namespace vecext::foreign {
 /* Like PointName(id, key), but the key is remembered until the transaction ends. */
 PointName remembered_point(const IdBytes &id, rows::Field key);
 
-/* A read of these points, which may also return their ids under each other's keys. It is in the current memory
- * context, and lacks its columns. `key_column` is empty for none. */
-ReadRequest read_of_points(const RemoteTable &table, std::string_view key_column, std::span<const PointName> points);
+/* The result is in the current memory context. It also covers the points' ids under each other's keys. */
+IdsUnderKeys ids_under_keys(std::span<const PointName> points);
+
+/* A read of these points, in the current memory context. It lacks its columns. `key_column` is empty for none. */
+ReadRequest read_of_points(const RemoteTable &table, std::string_view key_column, const IdsUnderKeys &points);
 
 /* For transaction.h. */
 void forget_shard_keys();

@@ -41,6 +41,7 @@ struct ScannedTable {
 	ArenaVector<PointName> overwritten{};
 	std::optional<uint64> first_new_shard{}; /* after the first scan; unset if the server has not answered */
 	bool lacks_snapshot = false;             /* because its request has failed */
+	bool has_asked = false;                  /* a cancel leaves it false */
 	ScannedTable *next = nullptr;
 
 	auto snapshots_of(uint64 key_hash) const
@@ -93,13 +94,14 @@ ScannedTable *add_scanned_table(Oid table, Oid user, std::string_view key_column
 }
 
 /* The scan's conditions spare the shards of other keys. */
-void take_snapshots(ScannedTable *table, const ReadRequest &scan)
+std::span<const uint64> take_snapshots(ScannedTable *table, const ReadRequest &scan)
 {
-	const ReadColumns none;
+	ReadColumns columns;
 	Reply failure{};
 	ReadRequest request = {
-		.table = table->remote, .columns = &none, .has_key = scan.has_key, .kind = rows::Read::kSnapshot};
+		.table = table->remote, .columns = &columns, .has_key = scan.has_key, .kind = rows::Read::kSnapshot};
 	if (scan.has_key) {
+		columns.add(table->key_column, "jsonb");
 		request.conditions = scan.conditions;
 		request.join_keys = scan.join_keys;
 	}
@@ -108,9 +110,13 @@ void take_snapshots(ScannedTable *table, const ReadRequest &scan)
 	RemoteRead read(request);
 	ArenaVector<ShardSnapshot> fresh;
 	fresh.init(pg::context_arena(CurrentMemoryContext), 0);
-	for (RemoteRow row{}; read.next(&row);)
+	ArenaVector<PointName> keys;
+	keys.init(pg::context_arena(CurrentMemoryContext), 0);
+	for (RemoteRow row{}; read.next(&row);) {
+		keys.push_back(remembered_point({}, scan.has_key ? row.field(1) : std::nullopt));
 		if (table->snapshots_of(row.name.key_hash).empty())
 			fresh.push_back({row.name.key_hash, row.field(0).value_or("")});
+	}
 	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
 	for (const ShardSnapshot &snapshot : fresh)
 		table->snapshots.push_back({snapshot.key_hash, bytes_of(bytea_of(snapshot.bytes))});
@@ -122,16 +128,19 @@ void take_snapshots(ScannedTable *table, const ReadRequest &scan)
 	const bool is_old =
 		failure.body.ends_with(rows::kUnknownSnapshotVersion) || failure.body.ends_with(rows::kUnknownVersion);
 	table->lacks_snapshot = table->lacks_snapshot || (failure.sqlstate != 0 && !is_old);
+	table->has_asked = true;
+	return *ids_under_keys(keys).keys;
 }
 
-/* The points are sorted by id. One under a key that the scans have left out needs no snapshot, unless that key is new. */
+/* The points are sorted by id. One under a key that the scans have left out needs no snapshot. All points of a shard
+ * that is newer than the first scan are newer too. */
 void check_writers(const ScannedTable &table, std::span<const PointName> points)
 {
 	const bool has_key = !table.key_column.empty();
 	ReadColumns columns;
 	if (has_key)
 		columns.add(table.key_column, "jsonb");
-	ReadRequest request = read_of_points(table.remote, table.key_column, points);
+	ReadRequest request = read_of_points(table.remote, table.key_column, ids_under_keys(points));
 	request.columns = &columns;
 	request.kind = rows::Read::kWriters;
 	request.limit = kWritersAtOnce;
@@ -143,23 +152,23 @@ void check_writers(const ScannedTable &table, std::span<const PointName> points)
 		const std::string_view writer = row.field(0).value_or("");
 		const auto shows_row = [&](const ShardSnapshot &own) { return shows_writer(own.bytes, writer); };
 		const auto snapshots = table.snapshots_of(row.name.key_hash);
-		const bool is_covered = !snapshots.empty() || row.stamp >= table.first_new_shard;
-		if (table.lacks_snapshot || (is_covered && std::ranges::none_of(snapshots, shows_row)))
+		if (table.lacks_snapshot || row.stamp >= table.first_new_shard ||
+			(!snapshots.empty() && std::ranges::none_of(snapshots, shows_row)))
 			refuse_changed_point(table.remote, row.name.id);
 	}
 }
 
 } /* namespace */
 
-void begin_open_scan(Oid table, Oid user, std::string_view key_column, const ReadRequest &scan)
+std::span<const uint64> begin_open_scan(Oid table, Oid user, std::string_view key_column, const ReadRequest &scan)
 {
 	user = OidIsValid(user) ? user : GetUserId();
 	ScannedTable *known = scanned.tables;
 	while (known && (known->table != table || known->user != user))
 		known = known->next;
-	if (!known || scan.has_key)
-		take_snapshots(known ? known : add_scanned_table(table, user, key_column), scan);
+	known = known ? known : add_scanned_table(table, user, key_column);
 	scanned.count++;
+	return !known->has_asked || scan.has_key ? take_snapshots(known, scan) : std::span<const uint64>();
 }
 
 int64 open_scans()

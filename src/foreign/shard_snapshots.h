@@ -15,9 +15,10 @@
 
 namespace vecext::foreign {
 
-/* Before each scan that names no points. `key_column` is empty for none. It raises no failure of the server, but a COMMIT
- * that needs the missing snapshot is refused. */
-void begin_open_scan(Oid table, Oid user, std::string_view key_column, const ReadRequest &scan);
+/* Before each scan that names no points. Returns the shard keys that the scan covers, as IdsUnderKeys has them.
+ * `key_column` is empty for none. It raises no failure of the server, but a COMMIT that needs the missing snapshot is
+ * refused. */
+std::span<const uint64> begin_open_scan(Oid table, Oid user, std::string_view key_column, const ReadRequest &scan);
 
 /* How many the transaction has begun. It serves as a clock. */
 int64 open_scans();

@@ -89,7 +89,7 @@ void check_snapshot_reads(const RemoteTable &table, std::string_view key_column,
 		table_close(shard, AccessShareLock);
 	}
 	std::ranges::sort(then, {}, &StoredVersion::rank);
-	const std::span<const StoredVersion> now = StoredVersions(table, key_column, ids).sorted();
+	const std::span<const StoredVersion> now = StoredVersions(table, key_column, {ids}).sorted();
 	const auto rest = std::ranges::mismatch(then, now, {}, &StoredVersion::rank, &StoredVersion::rank);
 	if (rest.in1 != then.end() && (rest.in2 == now.end() || rest.in1->id() < rest.in2->id()))
 		refuse_changed_point(table, rest.in1->id());

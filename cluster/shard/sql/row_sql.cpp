@@ -92,8 +92,15 @@ private:
 	/* The id is NULL unless the conditions of `is_right` hold. Each begins with AND. */
 	std::string select_sql(const std::string &is_right)
 	{
-		std::string sql = fmt::format("SELECT CASE WHEN true{} THEN t.id END, {}::float8", is_right,
-									  query_.distance ? trees_.of(*query_.distance) : "NULL");
+		const std::string head = fmt::format("SELECT CASE WHEN true{} THEN t.id END, {}::float8", is_right,
+											 query_.distance ? trees_.of(*query_.distance) : "NULL");
+		return head + columns_sql();
+	}
+
+	/* Each begins with a comma. */
+	std::string columns_sql()
+	{
+		std::string sql;
 		for (const model::RowColumn &column : query_.columns)
 			sql += ", " + trees_.column(column.name, column.type);
 		return sql;
@@ -348,17 +355,18 @@ private:
 		return postgres::own_call(signature, arguments);
 	}
 
-	static std::string snapshot_sql()
+	/* It reads no row, so all columns but the shard key are NULL. */
+	std::string snapshot_sql()
 	{
-		return fmt::format("SELECT {}, NULL::float8, {}", any_id(), new_call("vecext_shard_snapshot()", {}));
+		return fmt::format("SELECT {}, NULL::float8, {}{} FROM (SELECT) AS one LEFT JOIN {} AS t ON false", any_id(),
+						   new_call("vecext_shard_snapshot()", {}), columns_sql(), target_.table);
 	}
 
 	std::string writers_sql()
 	{
-		std::string sql = "SELECT t.id, NULL::float8, " + new_call("vecext_row_writer(xid)", {"t.xmin"});
-		for (const model::RowColumn &column : query_.columns)
-			sql += ", " + trees_.column(column.name, column.type);
-		return sql + from_matching_rows() + limit_sql(read_.limit);
+		const std::string select =
+			"SELECT t.id, NULL::float8, " + new_call("vecext_row_writer(xid)", {"t.xmin"}) + columns_sql();
+		return select + from_matching_rows() + limit_sql(read_.limit);
 	}
 
 	const OwnTarget &target_;

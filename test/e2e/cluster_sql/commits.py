@@ -301,10 +301,11 @@ def test_random_scans_guard_the_points_of_their_shard_keys(peers, seeds):
     """Each key has the same ids. A rival may create its key after the scans."""
     sql, other, table = Session(peers[0]), Session(peers[-1]), "qdrant_remote.rented"
     sql.create("rented", sharding_method="custom")
-    upsert = f"INSERT INTO {table} (id, shard_key, payload) VALUES ({{}}, '{{}}', '{{{{\"n\": {{}}}}}}')".format
     for key in (1, 2):
         peers[0].put("/collections/rented/shards", {"shard_key": key})
-        other(f"{upsert(1, key, 0)}; {upsert(2, key, 0)}")
+    upsert = f"INSERT INTO {table} (id, shard_key, payload) VALUES ({{0}}, '{{1}}', jsonb_build_object('n', {{2}}))"
+    update = f"UPDATE {table} SET payload = jsonb_build_object('n', {{2}}) WHERE id = {{0}} AND shard_key = '{{1}}'"
+    delete = f"DELETE FROM {table} WHERE id = {{0}} AND shard_key = '{{1}}'"
     scans = {
         "shard_key = '1'": {1},
         "shard_key = '2' AND payload ? 'x'": {2},
@@ -312,19 +313,22 @@ def test_random_scans_guard_the_points_of_their_shard_keys(peers, seeds):
     }
     for turn, (seed, step) in enumerate(itertools.product(seeds, range(40)), 3):
         draw = random.Random(f"{seed} {step}")
-        conditions = draw.sample(sorted(scans), draw.randrange(1, 3))
+        other(";".join(upsert.format(*point, 0) for point in itertools.product((1, 2), repeat=2)))
+        conditions, ids = draw.sample(sorted(scans), draw.randrange(1, 3)), draw.choice(("true", "id IN (1, 2)"))
         changed, written = ((draw.choice((1, 1, 2)), draw.choice((1, 2))) for _ in range(2))
         sql("BEGIN ISOLATION LEVEL REPEATABLE READ")
         for condition in conditions:
-            sql(f"SELECT FROM {table} WHERE ({condition}) AND {draw.choice(('true', 'id IN (1, 2)'))}")
-        if step == 0:
+            sql(f"SELECT {draw.choice(('id', 'count(*)'))} FROM {table} WHERE ({condition}) AND {ids}")
+        if is_new := step < 3:
             changed = written = (1, turn)
             peers[0].put("/collections/rented/shards", {"shard_key": turn})
-        other(upsert(*changed, turn))
-        if changed == written and (step == 0 or any(written[1] in scans[each] for each in conditions)):
-            sql.refuses("40001", f"{upsert(*written, -turn)}; COMMIT")
+        other((upsert if is_new or ids == "true" else draw.choice((upsert, delete))).format(*changed, turn))
+        write = draw.choice((upsert, update, delete)).format(*written, -turn) + "; COMMIT"
+        if changed == written and (is_new or any(written[1] in scans[each] for each in conditions)):
+            sql.refuses("40001", write)
+            sql("ROLLBACK")
         else:
-            sql(f"{upsert(*written, -turn)}; COMMIT")
+            sql(write)
 
 
 def test_serializable_checks_each_pass_of_a_scan_and_reads_after_read_only(pair):
