@@ -205,7 +205,7 @@ def test_a_foreign_file_fills_the_disk(cluster):
 
 def test_a_snapshot_and_an_index_build_do_not_fit(cluster):
     node = small_node(cluster)
-    create(node, "large", 60, hnsw_config={"m": 0})
+    create(node, "large", 80, hnsw_config={"m": 0})  # its index of 23 MB must not fit, even if the log shrinks
     node.psql("CHECKPOINT")  # or the log would give back much space later
     take_space(node, leaving=26 * MB)
     refused(node.request("POST", "/collections/large/snapshots"))
