@@ -18,6 +18,8 @@ SELECT throws_ok($$SELECT collection_textquery('red', 'counted_texts', 'body')$$
 
 SELECT is(vecext_row_writer((pg_current_xact_id()::text::bigint + 2000000000)::text::xid), vecext_row_writer('2'),
 	'a writer from the future counts as frozen');
+CREATE TABLE earlier AS SELECT vecext_shard_snapshot() AS snapshot;
+SELECT isnt(vecext_shard_snapshot(), snapshot, 'a commit changes the snapshot') FROM earlier;
 SELECT vecext_serial_read('counted_texts');
 SELECT is_empty($$SELECT FROM pg_locks WHERE mode = 'SIReadLock'$$, 'other isolation levels take no predicate lock');
 SELECT throws_ok($$SELECT vecext_serial_read('counted_body')$$, '42809');
