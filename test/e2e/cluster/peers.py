@@ -96,6 +96,7 @@ class Peer:
     program       another vecextd
     launcher      a command that executes the program, such as nsenter
     may_fill_disk True: its PostgreSQL may panic for lack of space
+    patience      seconds that a request may take
     """
 
     def __init__(self, cluster, name, settings, bootstrap):
@@ -110,6 +111,7 @@ class Peer:
         self.log_file.touch()
         self.process = None
         self.may_fill_disk = False
+        self.patience = PATIENCE
         self._must_run = False  # from when it is ready until a test waits for its end
         self.id = None  # known once it has been ready in a cluster
         self.move()
@@ -262,14 +264,15 @@ class Peer:
         """Of all its starts."""
         return self.log_file.read_text(errors="replace")
 
-    def connect(self, seconds=PATIENCE):
+    def connect(self, seconds=None):
+        seconds = seconds or self.patience
         if not self.settings.get("service.enable_tls"):
             return http.client.HTTPConnection(self.host, self.http_port, timeout=seconds)
         context = ssl.create_default_context(cafile=self.settings["tls.ca_cert"])
         context.load_cert_chain(self.settings["tls.cert"], self.settings["tls.key"])
         return http.client.HTTPSConnection(self.host, self.http_port, timeout=seconds, context=context)
 
-    def request(self, method, path, body=None, headers=None, seconds=PATIENCE):
+    def request(self, method, path, body=None, headers=None, seconds=None):
         """Returns any Answer. Bytes are sent as they are. Without `headers`, the API key is sent."""
         if headers is None:
             headers = {"api-key": key} if (key := self.settings.get("service.api_key")) else {}

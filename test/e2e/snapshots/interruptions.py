@@ -63,6 +63,8 @@ def make_two_states(node, name):
 @pytest.fixture(scope="session")
 def node(cluster):
     node = cluster.single({"service.max_workers": 16}).start()
+    # Snapshots run at niceness 10. Beside busy suites they get a thirtieth of a core, and a large one needs 6 s of it.
+    node.patience *= 10
     node.psql(PAUSES)
     return node
 
