@@ -17,6 +17,7 @@ extern "C" {
 }
 
 #include "foreign/client.h"
+#include "foreign/deployments.h"
 #include "foreign/pending_writes.h"
 #include "foreign/transaction.h"
 
@@ -62,18 +63,11 @@ ResolvedName *find_resolved(const RemoteTable &table)
 }
 
 /* Only a collection has one, and no alias. */
-Oid view_named(const RemoteTable &table, const char *name)
+Oid view_named(const char *name)
 {
-	if (!name || strcmp(table.endpoint.name, kOwnServer) != 0)
-		return InvalidOid;
-	const Oid oid = get_relname_relid(bounded_sql_name(name).data(), get_namespace_oid(kViewSchema, true));
+	const Oid schema = name ? get_namespace_oid(kViewSchema, true) : InvalidOid;
+	const Oid oid = OidIsValid(schema) ? get_relname_relid(bounded_sql_name(name).data(), schema) : InvalidOid;
 	return get_rel_relkind(oid) == RELKIND_VIEW ? oid : InvalidOid;
-}
-
-const char *text_in(const JsonbValue *object, const char *name)
-{
-	const JsonbValue *text = member_of(object, name);
-	return text && text->type == jbvString ? pnstrdup(text->val.string.val, text->val.string.len) : nullptr;
 }
 
 ResolvedName as_itself(const RemoteTable &table)
@@ -98,17 +92,14 @@ ResolvedName *resolve(const RemoteTable &table)
 	if (ResolvedName *known = find_resolved(table))
 		return known;
 	ResolvedName found = as_itself(table);
-	if (OidIsValid(view_named(table, table.collection)))
+	if (has_own_server(table) && OidIsValid(view_named(table.collection)))
 		return keep(found);
-	const Reply reply = try_request(table.endpoint, {"GET", psprintf("%s&points=false", rows_path(table))});
-	if (reply.sqlstate == ERRCODE_UNDEFINED_OBJECT || reply.sqlstate == ERRCODE_INSUFFICIENT_PRIVILEGE)
+	const JsonbValue *description = description_of(table);
+	if (!description)
 		return new (palloc(sizeof(ResolvedName))) ResolvedName(found);
-	if (reply.sqlstate != 0)
-		raise_failure(reply);
-	const JsonbValue *description = result_of(reply.body);
-	if (const char *identity = text_in(description, "identity")) {
+	if (const char *identity = text_member_of(description, "identity")) {
 		found.identity = strtou64(identity, nullptr, 10);
-		found.collection = text_in(description, "collection");
+		found.collection = text_member_of(description, "collection");
 	}
 	if (found.identity == rows::identity_of(table.collection))
 		plain_name_for(found.identity) = {found.server, found.identity,
@@ -148,18 +139,37 @@ char *path_of(const RemoteTable &table, const ResolvedName *expected)
 
 } /* namespace */
 
+const JsonbValue *description_of(const RemoteTable &table)
+{
+	const Reply reply = try_request(table.endpoint, {"GET", psprintf("%s&points=false", rows_path(table))});
+	if (reply.sqlstate == ERRCODE_UNDEFINED_OBJECT || reply.sqlstate == ERRCODE_INSUFFICIENT_PRIVILEGE)
+		return nullptr;
+	if (reply.sqlstate != 0)
+		raise_failure(reply);
+	return result_of(reply.body);
+}
+
 bool is_same_collection(const RemoteTable &a, const RemoteTable &b)
 {
-	return a.endpoint.server == b.endpoint.server &&
-		   (strcmp(a.collection, b.collection) == 0 ||
-			(identity_to_compare(a) == identity_to_compare(b) && identity_to_compare(a) != kMoved));
+	if (a.endpoint.server == b.endpoint.server && strcmp(a.collection, b.collection) == 0)
+		return true;
+	const uint64 identity = identity_to_compare(a);
+	return identity == identity_to_compare(b) && identity != kMoved && is_same_deployment(a, b, identity);
+}
+
+const char *collection_name_of(const RemoteTable &table)
+{
+	return resolve(table)->collection;
+}
+
+Oid view_named_as(const RemoteTable &table)
+{
+	return OidIsValid(get_namespace_oid(kViewSchema, true)) ? view_named(collection_name_of(table)) : InvalidOid;
 }
 
 Oid view_of_collection(const RemoteTable &table)
 {
-	const bool has_views =
-		strcmp(table.endpoint.name, kOwnServer) == 0 && OidIsValid(get_namespace_oid(kViewSchema, true));
-	return has_views ? view_named(table, resolve(table)->collection) : InvalidOid;
+	return has_own_server(table) ? view_named_as(table) : InvalidOid;
 }
 
 uint64 hold_to_collection(const RemoteTable &table)

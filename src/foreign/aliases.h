@@ -7,14 +7,23 @@
  */
 #pragma once
 
-#include "foreign/options.h"
+#include "foreign/client.h"
 
 namespace vecext::foreign {
 
-/* Whether both have one server, and names of one collection. Equal names are not resolved. */
+/* What the server tells about the collection, by one request. Null if it is unknown or forbidden. */
+const JsonbValue *description_of(const RemoteTable &table);
+
+/* Whether both name one collection of one deployment (deployments.h). Equal names on one server are not resolved. */
 bool is_same_collection(const RemoteTable &a, const RemoteTable &b);
 
-/* The collection's view in this database. InvalidOid if it has none, or if the server is not kOwnServer. */
+/* Of the collection behind an alias. Null if the key may not see it. */
+const char *collection_name_of(const RemoteTable &table);
+
+/* The view in this database that has the collection's name, or InvalidOid. It may be that of another deployment. */
+Oid view_named_as(const RemoteTable &table);
+
+/* The same, but InvalidOid unless the server is kOwnServer. */
 Oid view_of_collection(const RemoteTable &table);
 
 /* Before several requests that must all reach one collection. Returns its identity. */

@@ -225,4 +225,10 @@ JsonbValue *member_of(const JsonbValue *object, const char *name)
 	return getKeyJsonValueFromContainer(object->val.binary.data, name, static_cast<int>(strlen(name)), nullptr);
 }
 
+const char *text_member_of(const JsonbValue *object, const char *name)
+{
+	const JsonbValue *text = member_of(object, name);
+	return text && text->type == jbvString ? pnstrdup(text->val.string.val, text->val.string.len) : nullptr;
+}
+
 } /* namespace vecext::foreign */

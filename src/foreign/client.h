@@ -47,4 +47,7 @@ JsonbValue *result_of(std::string_view body);
 /* Null unless `object`, which may be null, has that member. */
 JsonbValue *member_of(const JsonbValue *object, const char *name);
 
+/* The same for a member that is a string. */
+const char *text_member_of(const JsonbValue *object, const char *name);
+
 } /* namespace vecext::foreign */

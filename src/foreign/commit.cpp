@@ -244,11 +244,12 @@ void send_batch(const WriteTarget &target, std::string_view batch, SendPass pass
 	MemoryContextDelete(memory);
 }
 
-/* A merged row goes with the key of its last writer, which must not lend its access to the others. */
+/* A merged row goes with the server and key of its last writer, which must not lend its access to the others. */
 void check_other_keys()
 {
 	const auto key_of = [](const WriteTarget *target) {
-		return std::string_view(target->remote.endpoint.key_header ? target->remote.endpoint.key_header : "");
+		const Endpoint &endpoint = target->remote.endpoint;
+		return std::pair(endpoint.server, std::string_view(endpoint.key_header ? endpoint.key_header : ""));
 	};
 	const auto targets = all_write_targets();
 	const auto has_other_key = [&](const WriteTarget *target) {

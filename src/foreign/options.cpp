@@ -124,11 +124,16 @@ Endpoint server_options(const List *options)
 }
 
 /* vecextd names the database of its own server. A restored dump must not change the original's collections. */
-void require_home(const ForeignServer *server)
+bool is_at_home(const ForeignServer *server)
 {
 	const char *home = option_in(server->options, "home");
-	if (home &&
-		strcmp(home, psprintf(INT64_FORMAT "/%u", static_cast<int64>(GetSystemIdentifier()), MyDatabaseId)) != 0)
+	return !home ||
+		   strcmp(home, psprintf(INT64_FORMAT "/%u", static_cast<int64>(GetSystemIdentifier()), MyDatabaseId)) == 0;
+}
+
+void require_home(const ForeignServer *server)
+{
+	if (!is_at_home(server))
 		ereport(ERROR, (errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
 						errmsg("server \"%s\" was copied from another database", server->servername),
 						errhint("To reach the vecextd of that database, drop the server's option home.")));
@@ -172,6 +177,12 @@ Endpoint endpoint_of(Oid server, Oid user)
 		if (const char *key = option_in(GetUserMapping(user, server)->options, "api_key"))
 			endpoint.key_header = psprintf("api-key: %s", key);
 	return endpoint;
+}
+
+std::optional<Endpoint> own_endpoint(Oid user)
+{
+	const ForeignServer *server = GetForeignServerByName(kOwnServer, true);
+	return server && is_at_home(server) ? std::optional(endpoint_of(server->serverid, user)) : std::nullopt;
 }
 
 RemoteTable remote_table(Oid table, Oid user)

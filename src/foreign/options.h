@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include <optional>
+
 #include "pg/compat.h"
 
 namespace vecext::foreign {
@@ -28,12 +30,20 @@ struct Endpoint {
 /* A user needs no mapping. InvalidOid stands for the current one. */
 Endpoint endpoint_of(Oid server, Oid user);
 
+/* Of kOwnServer. Unset if this database has none, or only a copy of another database's. */
+std::optional<Endpoint> own_endpoint(Oid user);
+
 struct RemoteTable {
 	Endpoint endpoint;
 	const char *collection;
 };
 
 RemoteTable remote_table(Oid table, Oid user);
+
+inline bool has_own_server(const RemoteTable &table)
+{
+	return strcmp(table.endpoint.name, kOwnServer) == 0;
+}
 
 extern char *read_consistency; /* "" when unset */
 

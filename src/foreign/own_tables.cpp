@@ -21,7 +21,7 @@ namespace {
 
 /* The view of a collection in this database. */
 struct OwnView {
-	Oid oid = InvalidOid;
+	Oid oid = InvalidOid, owner = InvalidOid;
 	List *tables = NIL;      /* of the Oids that hold its points */
 	bool is_of_peer = false; /* then it reads through the wrapper whenever that is needed */
 
@@ -52,14 +52,20 @@ bool collect_tables(Node *node, void *context)
 	return node && pg::walk_expression(node, collect_tables, context);
 }
 
-OwnView own_view_of(const RemoteTable &table)
+OwnView view_with_tables(Oid oid)
 {
-	OwnView view = {view_of_collection(table)};
+	OwnView view = {oid};
 	if (Relation relation = OidIsValid(view.oid) ? try_relation_open(view.oid, AccessShareLock) : nullptr) {
+		view.owner = relation->rd_rel->relowner;
 		collect_tables(reinterpret_cast<Node *>(get_view_query(relation)), &view);
 		relation_close(relation, AccessShareLock);
 	}
 	return view;
+}
+
+OwnView own_view_of(const RemoteTable &table)
+{
+	return view_with_tables(view_of_collection(table));
 }
 
 [[noreturn]] void refuse_read(const RemoteTable &table, const OwnView &view, const char *reader, const char *writer)
@@ -77,6 +83,17 @@ constexpr char kByTables[] = "its view or table", kByWrapper[] = "a foreign tabl
 List *own_tables_of(const RemoteTable &table)
 {
 	return own_view_of(table).tables;
+}
+
+List *tables_in_snapshot(const RemoteTable &table, const List *views_read)
+{
+	const OwnView view = view_with_tables(view_named_as(table));
+	if (view.tables == NIL || (view.is_of_peer && !list_member_oid(views_read, view.oid)))
+		return NIL;
+	if (has_own_server(table))
+		return view.tables;
+	const std::optional<Endpoint> own = own_endpoint(view.owner);
+	return own && is_same_collection(table, {*own, collection_name_of(table)}) ? view.tables : NIL;
 }
 
 bool has_written_own_tables(const RemoteTable &table)

@@ -14,6 +14,7 @@ extern "C" {
 }
 
 #include "foreign/aliases.h"
+#include "foreign/deployments.h"
 
 namespace vecext::foreign {
 
@@ -50,17 +51,9 @@ WantedCollection *find_wanted(const RemoteTable &table)
 	return wanted;
 }
 
-/* 0 for a server before 0.5.0, which holds nothing. */
-uint64 deployment_of(WantedCollection &wanted)
+uint64 kept_deployment(WantedCollection &wanted)
 {
-	if (wanted.deployment)
-		return *wanted.deployment;
-	const Reply reply =
-		try_request(wanted.remote.endpoint, {"GET", psprintf("%s&points=false", rows_path(wanted.remote))});
-	const JsonbValue *text = reply.sqlstate == 0 ? member_of(result_of(reply.body), "deployment") : nullptr;
-	const bool is_text = text && text->type == jbvString;
-	return wanted.deployment.emplace(
-		is_text ? strtou64(pnstrdup(text->val.string.val, text->val.string.len), nullptr, 10) : 0);
+	return wanted.deployment ? *wanted.deployment : wanted.deployment.emplace(deployment_of(wanted.remote));
 }
 
 /* Deployments come first, because a commit also waits for one of a node's few transactions. Each database has its own
@@ -69,7 +62,7 @@ bool comes_before(WantedCollection &a, WantedCollection &b)
 {
 	if (a.remote.endpoint.server == b.remote.endpoint.server)
 		return a.identity < b.identity;
-	return std::pair(deployment_of(a), a.identity) < std::pair(deployment_of(b), b.identity);
+	return std::pair(kept_deployment(a), a.identity) < std::pair(kept_deployment(b), b.identity);
 }
 
 WantedCollection &wanted_collection(const RemoteTable &table)
@@ -155,10 +148,13 @@ void declare_refused_reads()
 	}
 }
 
-bool has_several_servers()
+/* A server before 0.5.0 has no number, but holds nothing anyway. */
+bool has_several_deployments()
 {
-	for (const WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next)
-		if (wanted->remote.endpoint.server != reserved.collections->remote.endpoint.server)
+	WantedCollection *first = reserved.collections;
+	for (WantedCollection *wanted = first; wanted; wanted = wanted->next)
+		if (wanted->remote.endpoint.server != first->remote.endpoint.server &&
+			kept_deployment(*wanted) != kept_deployment(*first))
 			return true;
 	return false;
 }
@@ -197,8 +193,8 @@ void take_reservations()
 		elog(ERROR, "could not generate a random number for a commit");
 	reserved.commit = random >> 1 | 1;
 	reserved.renewed = GetCurrentTimestamp();
-	/* A second server must not refuse its commit after the first one has committed. */
-	const bool is_checked = IsolationIsSerializable() && !has_several_servers();
+	/* A second node must not refuse its commit after the first one has committed. */
+	const bool is_checked = IsolationIsSerializable() && !has_several_deployments();
 	for (WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next) {
 		wanted->serial |= is_checked ? rows::kIsSerializable : 0;
 		reserve_collection(wanted);

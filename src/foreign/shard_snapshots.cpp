@@ -66,6 +66,11 @@ uint64 own_server()
 	return static_cast<uint64>(PgStartTime);
 }
 
+bool is_old_server(const Reply &failure)
+{
+	return failure.body.ends_with(rows::kUnknownSnapshotVersion) || failure.body.ends_with(rows::kUnknownVersion);
+}
+
 bool shows_writer(std::string_view snapshot, std::string_view writer)
 {
 	rows::Reader in(snapshot), of_row(writer);
@@ -125,9 +130,7 @@ std::span<const uint64> take_snapshots(ScannedTable *table, const ReadRequest &s
 		std::ranges::sort(table->snapshots, {}, &ShardSnapshot::key_hash);
 	if (failure.sqlstate == 0 && !table->first_new_shard)
 		table->first_new_shard = read.count();
-	const bool is_old =
-		failure.body.ends_with(rows::kUnknownSnapshotVersion) || failure.body.ends_with(rows::kUnknownVersion);
-	table->lacks_snapshot = table->lacks_snapshot || (failure.sqlstate != 0 && !is_old);
+	table->lacks_snapshot = table->lacks_snapshot || (failure.sqlstate != 0 && !is_old_server(failure));
 	table->has_asked = true;
 	return *ids_under_keys(keys).keys;
 }
@@ -174,6 +177,22 @@ std::span<const uint64> begin_open_scan(Oid table, Oid user, std::string_view ke
 int64 open_scans()
 {
 	return scanned.count;
+}
+
+std::span<const uint64> leaders_of(const RemoteTable &table)
+{
+	const ReadColumns columns;
+	Reply failure{};
+	RemoteRead read(
+		{.table = table, .columns = &columns, .has_key = false, .kind = rows::Read::kSnapshot, .failure = &failure});
+	ArenaVector<uint64> leaders;
+	leaders.init(pg::context_arena(CurrentMemoryContext), 0);
+	for (RemoteRow row{}; read.next(&row);)
+		if (const uint64 run = rows::Reader(row.field(0).value_or("")).number(); std::ranges::count(leaders, run) == 0)
+			leaders.push_back(run);
+	if (failure.sqlstate != 0 && !is_old_server(failure))
+		raise_failure(failure);
+	return leaders;
 }
 
 bool note_overwritten(const RemoteTable &table, const PointName &point, int64 first_read)

@@ -23,6 +23,10 @@ std::span<const uint64> begin_open_scan(Oid table, Oid user, std::string_view ke
 /* How many the transaction has begun. It serves as a clock. */
 int64 open_scans();
 
+/* A number for each running PostgreSQL that leads one of the collection's shards, in the current memory context.
+ * Empty for a server before 0.5.0. */
+std::span<const uint64> leaders_of(const RemoteTable &table);
+
 /* ---- for commit.h and transaction.h ---- */
 
 /* `first_read` is the number of other open scans that had begun when the transaction first read the point. True if

@@ -5,8 +5,10 @@
 
 extern "C" {
 #include "access/genam.h"
+#include "access/relscan.h"
 #include "access/stratnum.h"
 #include "access/table.h"
+#include "access/tableam.h"
 #include "access/xact.h"
 #include "catalog/namespace.h"
 #include "utils/lsyscache.h"
@@ -14,7 +16,6 @@ extern "C" {
 #include "utils/typcache.h"
 }
 
-#include "foreign/aliases.h"
 #include "foreign/first_reads.h"
 #include "foreign/own_tables.h"
 #include "foreign/transaction.h"
@@ -25,7 +26,7 @@ namespace vecext::foreign {
 
 namespace {
 
-List *views_read; /* of Oids, in TopTransactionContext */
+List *views_read; /* of Oids, in TopTransactionContext; only on a peer */
 
 /* Returns InvalidOid for a relation that does not have the form of a shard's table. */
 Oid index_of_ids(Relation table, const SpecialColumns &columns)
@@ -37,24 +38,38 @@ Oid index_of_ids(Relation table, const SpecialColumns &columns)
 	return type && strcmp(type, "point_id") == 0 ? table->rd_pkindex : InvalidOid;
 }
 
+/* A scan under the transaction's snapshot would take predicate locks, and the node's own write would meet them. */
 void add_snapshot_versions(Relation table, std::span<const IdBytes> ids, ArenaVector<StoredVersion> *found)
 {
 	TupleDesc shape = RelationGetDescr(table);
 	const SpecialColumns columns(shape);
 	const Oid index = index_of_ids(table, columns);
-	if (!OidIsValid(index))
-		return;
 	const Oid type = TupleDescAttr(shape, columns.id - 1)->atttypid;
 	const RegProcedure equals = get_opcode(lookup_type_cache(type, TYPECACHE_EQ_OPR)->eq_opr);
 	for (const IdBytes &id : ids) {
 		ScanKeyData key;
 		ScanKeyInit(&key, columns.id, BTEqualStrategyNumber, equals, value_of_id(view_of_id(id), type));
-		SysScanDesc scan = systable_beginscan(table, index, true, GetTransactionSnapshot(), 1, &key);
+		SysScanDesc scan = systable_beginscan(table, index, true, SnapshotAny, 1, &key);
 		bool is_null = false;
-		if (HeapTuple row = systable_getnext(scan))
-			found->push_back({{id, 0}, DatumGetUInt64(heap_getattr(row, columns.version, shape, &is_null)), 0});
+		while (HeapTuple row = systable_getnext(scan))
+			if (table_tuple_satisfies_snapshot(table, scan->slot, GetTransactionSnapshot()))
+				found->push_back({{id, 0}, DatumGetUInt64(heap_getattr(row, columns.version, shape, &is_null)), 0});
 		systable_endscan(scan);
 	}
+}
+
+/* The Oids of the shards' tables that the transaction may have read. An attached table is none. */
+List *shards_in_snapshot(const RemoteTable &remote)
+{
+	const List *tables = IsolationUsesXactSnapshot() ? tables_in_snapshot(remote, views_read) : NIL;
+	List *shards = NIL;
+	for (int i = 0; i < list_length(tables); i++) {
+		Relation table = table_open(list_nth_oid(tables, i), AccessShareLock);
+		if (OidIsValid(index_of_ids(table, SpecialColumns(RelationGetDescr(table)))))
+			shards = lappend_oid(shards, RelationGetRelid(table));
+		table_close(table, AccessShareLock);
+	}
+	return shards;
 }
 
 } /* namespace */
@@ -73,16 +88,16 @@ void note_snapshot_read(Oid table)
 
 bool has_snapshot_reads(const RemoteTable &table)
 {
-	return views_read != NIL && list_member_oid(views_read, view_of_collection(table));
+	return shards_in_snapshot(table) != NIL;
 }
 
 void check_snapshot_reads(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids)
 {
-	if (!has_snapshot_reads(table))
+	const List *shards = shards_in_snapshot(table);
+	if (shards == NIL)
 		return;
 	ArenaVector<StoredVersion> then;
 	then.init(pg::context_arena(CurrentMemoryContext), ids.size());
-	const List *shards = own_tables_of(table);
 	for (int i = 0; i < list_length(shards); i++) {
 		Relation shard = table_open(list_nth_oid(shards, i), AccessShareLock);
 		add_snapshot_versions(shard, ids, &then);

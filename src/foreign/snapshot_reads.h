@@ -1,8 +1,9 @@
 /*
- * snapshot_reads.h: guards the writes of a transaction that has read a peer's own tables under one snapshot.
+ * snapshot_reads.h: guards the writes of a transaction that reads this database's tables of a collection under one
+ * snapshot.
  *
- * Those reads bypass the wrapper (local_reads.h), so first_reads.h does not know them. But the snapshot still shows
- * the versions that they saw.
+ * A single node's views and a peer's local reads (local_reads.h) bypass the wrapper, so first_reads.h does not know
+ * them. But the snapshot still shows the versions that they saw.
  */
 #pragma once
 
@@ -10,10 +11,11 @@
 
 namespace vecext::foreign {
 
-/* `table` is the view's foreign table. Does nothing unless remembers_reads(). */
+/* For a peer. `table` is the view's foreign table. Does nothing unless remembers_reads(). */
 void note_snapshot_read(Oid table);
 
-bool has_snapshot_reads(const RemoteTable &table); /* under any name of its collection */
+/* Under any name and server of the collection. On a single node, every transaction with one snapshot counts. */
+bool has_snapshot_reads(const RemoteTable &table);
 
 /* After such a read, raises 40001 unless the points of these ascending ids are still as the snapshot has them. */
 void check_snapshot_reads(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids);

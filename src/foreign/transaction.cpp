@@ -12,6 +12,7 @@ extern "C" {
 
 #include "foreign/aliases.h"
 #include "foreign/commit.h"
+#include "foreign/deployments.h"
 #include "foreign/first_reads.h"
 #include "foreign/row_locks.h"
 #include "foreign/serial_reads.h"
@@ -57,6 +58,7 @@ void at_transaction_event(XactEvent event, void *)
 	end_shard_snapshots();
 	end_serial_reads(!is_ahead);
 	forget_shard_keys();
+	forget_deployments();
 	forget_aliases(event == XACT_EVENT_ABORT);
 	renew_all_plans(PlanSource::kWrapperForWrites);
 }

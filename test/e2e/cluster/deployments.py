@@ -14,7 +14,7 @@ import platforms
 import sandbox
 import tap
 from application import Application
-from peers import PATIENCE, Authority, Peer, wait_until
+from peers import Authority, Peer, wait_until
 from tap import same
 
 USER = "nobody"
@@ -28,14 +28,14 @@ def run(*command):
     assert done.returncode == 0, f"{command}: {done.stderr}"
 
 
-def connect(peer, seconds=PATIENCE):
+def connect(peer, seconds=None):
     """Nothing refuses a connection to an address that was just removed, so connecting has its own timeout."""
     connection = Peer.connect(peer, CONNECT_SECONDS)
     try:
         connection.connect()
     except TimeoutError:
         raise ConnectionError(f"{connection.host} does not answer") from None
-    connection.sock.settimeout(seconds)
+    connection.sock.settimeout(seconds or peer.patience)
     return connection
 
 

@@ -10,6 +10,7 @@ import itertools
 import json
 import os
 import random
+import subprocess
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -23,6 +24,7 @@ from tap import in_long_run, same
 BANKS = {"east": {"shard_number": 3}, "west": {"shard_number": 2, "replication_factor": 3}}  # each peer has all of west
 ACCOUNTS = [(bank, point) for bank in BANKS for point in range(6)]
 SCHEMAS = ("qdrant", "banks")  # of the views, and of foreign tables
+WAYS = (*SCHEMAS, "again")  # the last has its own foreign server, which reaches the node or the next peer
 NEAREST = "ORDER BY vector <#> '[1,0,0,0]' LIMIT 1"
 LEVELS = ("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")
 TABLES = [f"{schema}.{bank}" for schema in SCHEMAS for bank in BANKS]
@@ -35,8 +37,9 @@ def servers(request):
     for bank, config in BANKS.items():
         Session(servers[0]).create(bank, **config)
     tables = "IMPORT FOREIGN SCHEMA qdrant LIMIT TO (east, west) FROM SERVER vecextd INTO banks"
-    for server in servers:
+    for server, following in zip(servers, [*servers[1:], servers[0]], strict=True):
         Session(server)(f"CREATE SCHEMA banks; {tables}")
+        import_from(Session(server), "again", following, "secret")
     return servers
 
 
@@ -57,9 +60,10 @@ def open_accounts(server, with_vectors=False):
         server.put(f"/collections/{bank}/points?wait=true", {"points": points})
 
 
-def book(sql, draw, schema, level, account, token, amount):
-    """Adds the amount and the token in one of the ways that are safe in a table."""
-    table, point = f"{schema}.{account[0]}", account[1]
+def book(sql, draw, schemas, level, account, token, amount):
+    """Adds the amount and the token in one of the ways that are safe in a table. Each statement draws a schema."""
+    schema, (bank, point) = draw.choice(schemas), account
+    table, source = f"{schema}.{bank}", f"{draw.choice(schemas)}.{bank}"
     locks = level == "READ COMMITTED"
     if draw.random() < 0.3 or (locks and schema == "qdrant"):
         change = f"jsonb_build_object('n', payload['n']::int + {amount}, '{token}', {amount})"
@@ -67,7 +71,7 @@ def book(sql, draw, schema, level, account, token, amount):
         return
     where = draw.choice((f"id = {point}", f"id::text = '{point}'"))
     if not locks and draw.random() < 0.3:  # the shards aggregate this, so the session never sees the point
-        n = sql.one(f"SELECT max(payload['n']::int) FROM {table} WHERE id > {point - 1} AND id < {point + 1}")
+        n = sql.one(f"SELECT max(payload['n']::int) FROM {source} WHERE id > {point - 1} AND id < {point + 1}")
         same(
             sql(
                 f"UPDATE {table} SET payload = payload || %s WHERE id = {point}",
@@ -76,7 +80,7 @@ def book(sql, draw, schema, level, account, token, amount):
             1,
         )
         return
-    payload = sql.one(f"SELECT payload FROM {table} WHERE {where} {'FOR UPDATE' * locks}")
+    payload = sql.one(f"SELECT payload FROM {source} WHERE {where} {'FOR UPDATE' * locks}")
     saves = (
         f"UPDATE {table} SET payload = %s WHERE id = {point}",
         f"INSERT INTO {table} (id, payload) VALUES ({point}, %s)",
@@ -89,13 +93,14 @@ def transfer_by_sql(server, draw, tokens):
     sql = Session(server)
     sql("SET deadlock_timeout = 100")
     for token in tokens:
-        schema, level, amount = draw.choice(SCHEMAS), draw.choice(LEVELS), draw.randrange(1, 100)
+        schemas = draw.choice((["qdrant"], ["banks"], ["banks", "again"]))
+        level, amount = draw.choice(LEVELS), draw.randrange(1, 100)
         amounts = draw.choice(([0], [amount, -amount], [amount, amount, -2 * amount]))
         bookings = [(account, token, amounts[i]) for i, account in enumerate(draw.sample(ACCOUNTS, len(amounts)))]
         try:
             sql(f"BEGIN ISOLATION LEVEL {level}")
             for booking in bookings:
-                book(sql, draw, schema, level, *booking)
+                book(sql, draw, schemas, level, *booking)
             sql("COMMIT")
             yield from bookings
         except (psycopg.errors.SerializationFailure, psycopg.errors.DeadlockDetected):
@@ -270,9 +275,10 @@ def test_a_random_write_fails_only_if_its_own_point_has_changed(servers, pair, s
         third(upsert_points(f"banks.{bank}", range(CROWD), 0))
     for seed, turn in itertools.product(seeds, range(40)):
         draw = random.Random(f"{seed} {turn}")
-        table, level, written = draw.choice(TABLES), draw.choice(LEVELS[1:]), draw.choice(points)
+        table = f"{draw.choice(WAYS)}.{draw.choice(list(BANKS))}"
+        level, written = draw.choice(LEVELS[1:]), draw.choice(points)
         changed = draw.choice((range(CROWD), draw.sample(points, 1), draw.sample(points, 3)))
-        reads = [random_read(draw, table) for _ in range(draw.randrange(1, 4))]
+        reads = [random_read(draw, draw.choice(WAYS) + table[-5:]) for _ in range(draw.randrange(1, 4))]
         savepoints = "SAVEPOINT s; CREATE TEMPORARY TABLE scratch (); DROP TABLE scratch; " * draw.choice((0, 1, 70))
         steps = [
             (other, f"BEGIN; {savepoints}{upsert_points(draw.choice(SCHEMAS) + table[-5:], changed, 1)}"),
@@ -282,7 +288,7 @@ def test_a_random_write_fails_only_if_its_own_point_has_changed(servers, pair, s
             session(statement)
             third("INSERT INTO noise DEFAULT VALUES")  # later snapshots then list the rival as running
         other("COMMIT")
-        story = f"seed {seed}, turn {turn}: {level}, {reads}, {changed} changed, {written} written"
+        story = f"seed {seed}, turn {turn}: {level}, {reads}, {changed} changed, {written} of {table} written"
         is_checked = level == "REPEATABLE READ" or any(read.endswith(NEAREST) and not ids for read, ids in reads)
         was_covered = any(not ids or written in ids for _, ids in reads)
         adds = written < CROWD and draw.random() < 0.5
@@ -601,6 +607,39 @@ def test_commits_over_two_servers_are_whole_and_never_wait_for_each_other(node, 
     with ThreadPoolExecutor(12) as pool:
         list(pool.map(insert, range(12)))
     same([Session(node).count(name) for name in names], [10] * 6)
+
+
+def test_two_servers_share_the_rows_of_a_transaction(pair):
+    sql = pair[0]
+    for turn, level in enumerate(LEVELS, 1):
+        sql(f"BEGIN ISOLATION LEVEL {level}; {ADD.format('banks.east', 1)}; {ADD.format('again.east', '1, 2')}")
+        same(sql.one("SELECT payload FROM banks.east WHERE id = 1"), {"n": 2 * turn}, level)
+        sql("COMMIT")
+    same(pair[1]("SELECT payload['n']::int FROM qdrant.east WHERE id IN (1, 2) ORDER BY id"), [(6,), (3,)])
+
+
+def test_a_clone_of_a_cluster_is_another_deployment(cluster):
+    original, clone = cluster.peer().start(), cluster.peer()
+    Session(original).create("cloned")
+    Session(original)("""INSERT INTO qdrant.cloned (id, payload) VALUES (1, '{"n": 0}')""")
+    subprocess.run(["cp", "-a", original.stop().storage, clone.storage], check=True)
+    clone.start()  # it would refuse to start if it could reach its original
+    sql = Session(original.start())
+    import_from(sql, "staging", clone, "secret", "cloned")
+    for turn, level in enumerate(LEVELS, 1):
+        sql(f"BEGIN ISOLATION LEVEL {level}; {ADD.format('qdrant.cloned', 1)}; DELETE FROM staging.cloned")
+        sql("INSERT INTO staging.cloned (id, payload) SELECT id, payload FROM qdrant.cloned; COMMIT")
+        same([each.get("/collections/cloned/points/1")["payload"] for each in (original, clone)], [{"n": turn}] * 2)
+    original.stop()
+    clone.stop()
+
+
+def test_a_server_that_may_only_read_gains_nothing_from_another(servers, pair):
+    sql = pair[0]
+    import_from(sql, "viewing", servers[0], "secret")
+    sql("ALTER USER MAPPING FOR PUBLIC SERVER viewing OPTIONS (SET api_key 'reading')")
+    sql.refuses("42501", f"BEGIN; {ADD.format('viewing.east', 1)}; {ADD.format('banks.east', 1)}; COMMIT")
+    same(sql.one("SELECT payload FROM banks.east WHERE id = 1"), {"n": 0})
 
 
 @pytest.mark.usefixtures("limited")
