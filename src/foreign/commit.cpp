@@ -302,24 +302,40 @@ void want_written_points(SentRows sent, bool relies_on_reads)
 	});
 }
 
-void check_snapshot_of_writes(SentRows sent)
+struct SnapshotCheck {
+	const WriteTarget *target;
+	std::span<const IdBytes> ids;
+	std::span<const StoredVersion> then;
+};
+
+std::span<const SnapshotCheck> snapshot_checks(SentRows sent)
 {
-	ArenaVector<IdBytes> ids;
-	ids.init(pg::context_arena(CurrentMemoryContext), 0);
+	ArenaVector<SnapshotCheck> checks;
+	checks.init(pg::context_arena(CurrentMemoryContext), 0);
+	if (!has_target_with([](const RemoteTable &table) { return versions_in_snapshot(table, {}).has_value(); }))
+		return checks;
+	ArenaVector<IdBytes> ids{};
 	const WriteTarget *target = nullptr;
-	const auto check = [&] {
-		require_reservations();
-		if (target)
-			check_snapshot_reads(target->remote, target->form.key_column, sorted_once(ids));
-		ids.clear();
+	const auto end_part = [&] {
+		const std::span<const IdBytes> sorted = sorted_once(ids);
+		if (const auto then = target ? versions_in_snapshot(target->remote, sorted) : std::nullopt)
+			checks.push_back({target, sorted, *then});
+		ids.init(pg::context_arena(CurrentMemoryContext), 0);
 	};
 	for_each_sent_row(sent, [&](const PendingRow &row) {
 		if (target != row.target || std::ssize(ids) == kBatchRows)
-			check();
+			end_part();
 		target = row.target;
 		ids.push_back(row.id);
 	});
-	check();
+	end_part();
+	return checks;
+}
+
+void check_snapshot(const SnapshotCheck &check)
+{
+	const RemoteTable &table = check.target->remote;
+	require_same_versions(table, check.then, StoredVersions(table, check.target->form.key_column, {check.ids}).sorted());
 }
 
 /* False if the transaction has read each point before any request that could have missed it. */
@@ -348,11 +364,11 @@ SentRows merged_rows()
 /* The locks come first, because the index of written points must not see the merged rows. */
 void reserve_check_and_send()
 {
-	const bool has_snapshot = has_target_with(has_snapshot_reads);
 	const bool has_locks = want_unwritten_locks();
 	const SentRows sent = merged_rows();
 	const bool has_late_points = note_overwritten_points(sent);
-	const bool relies_on_reads = has_locks || has_snapshot || has_late_points || serial_scans() > 0;
+	const std::span<const SnapshotCheck> snapshot = snapshot_checks(sent);
+	const bool relies_on_reads = has_locks || !snapshot.empty() || has_late_points || serial_scans() > 0;
 	int batches = 0;
 	for_each_batch(sent, [&](const WriteTarget &, std::string_view) { batches++; });
 	if (batches > 1 || relies_on_reads || IsolationIsSerializable()) {
@@ -361,8 +377,8 @@ void reserve_check_and_send()
 		take_reservations();
 	}
 	check_row_locks();
-	if (has_snapshot)
-		check_snapshot_of_writes(sent);
+	for (const SnapshotCheck &check : snapshot)
+		run_while_reserved([&] { check_snapshot(check); });
 	check_overwritten_points();
 	declare_unreserved_reads();
 	repeat_serial_reads();

@@ -63,6 +63,12 @@ bool is_full(const ReadTable &table)
 	return hash_get_num_entries(table.ids) >= kMostReadIds;
 }
 
+/* A table whose reads have failed is not compared, because its server may be down. */
+bool has_read(const ReadTable &read, const RemoteTable &collection)
+{
+	return hash_get_num_entries(read.ids) > 0 && is_same_collection(read.remote, collection);
+}
+
 const ReadId *find_read_id(const ReadTable &table, const IdBytes &id)
 {
 	return static_cast<const ReadId *>(hash_search(table.ids, &id, HASH_FIND, nullptr));
@@ -166,19 +172,20 @@ void note_named_ids(ReadTable *table, const IdsUnderKeys &named)
 	note_lookup(table, unknown, StoredVersions(table->remote, table->key_column, unknown).sorted());
 }
 
-void confirm_named_ids(ReadTable *table, const IdsUnderKeys &named)
+std::span<const StoredVersion> confirm_named_ids(ReadTable *table, const IdsUnderKeys &named)
 {
 	const std::span<const StoredVersion> now = StoredVersions(table->remote, table->key_column, named).sorted();
 	for (const ReadTable *read = read_tables; read; read = read->next)
-		if (read->key_column.empty() == table->key_column.empty() && is_same_collection(read->remote, table->remote))
+		if (read->key_column.empty() == table->key_column.empty() && has_read(*read, table->remote))
 			require_as_read(*read, named, now);
 	note_lookup(table, named, now);
+	return now;
 }
 
 bool has_first_reads(const RemoteTable &table)
 {
 	for (const ReadTable *read = read_tables; read; read = read->next)
-		if (hash_get_num_entries(read->ids) > 0 && is_same_collection(read->remote, table))
+		if (has_read(*read, table))
 			return true;
 	return false;
 }
@@ -188,7 +195,7 @@ FirstRead first_read_of(const RemoteTable &table, const PointName &point)
 {
 	FirstRead first;
 	for (const ReadTable *read = read_tables; read; read = read->next) {
-		if (read->key_column.empty() != (point.key_hash == 0) || !is_same_collection(read->remote, table))
+		if (read->key_column.empty() != (point.key_hash == 0) || !has_read(*read, table))
 			continue;
 		const ReadId *own = find_read_id(*read, point.id);
 		if (!own && read->has_lost_ids)

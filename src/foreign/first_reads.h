@@ -28,8 +28,9 @@ void note_target(ReadTable *table, const StoredVersion &seen, int64 moment);
  * looks up the ids that are new. With shard keys it notes only stored points, and shard_snapshots.h guards the rest. */
 void note_named_ids(ReadTable *table, const IdsUnderKeys &named);
 
-/* The same before a scan that writes or locks. Raises 40001 if one of the points has changed since its first read. */
-void confirm_named_ids(ReadTable *table, const IdsUnderKeys &named);
+/* The same before a scan that writes or locks. Raises 40001 if one of the points has changed since its first read.
+ * Returns their present versions. */
+std::span<const StoredVersion> confirm_named_ids(ReadTable *table, const IdsUnderKeys &named);
 
 /* ---- for commit.h ---- */
 

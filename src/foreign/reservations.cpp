@@ -1,6 +1,7 @@
 /*
  * reservations.cpp: see reservations.h.
  */
+#include <algorithm>
 #include <new>
 #include <utility>
 
@@ -15,6 +16,7 @@ extern "C" {
 
 #include "foreign/aliases.h"
 #include "foreign/deployments.h"
+#include "foreign/shard_snapshots.h"
 
 namespace vecext::foreign {
 
@@ -57,12 +59,15 @@ uint64 kept_deployment(WantedCollection &wanted)
 }
 
 /* Deployments come first, because a commit also waits for one of a node's few transactions. Each database has its own
- * names for the servers, so they are asked. */
+ * names for the servers, so they are asked. Only their leaders tell a cluster's collection from its clone. */
 bool comes_before(WantedCollection &a, WantedCollection &b)
 {
 	if (a.remote.endpoint.server == b.remote.endpoint.server)
 		return a.identity < b.identity;
-	return std::pair(kept_deployment(a), a.identity) < std::pair(kept_deployment(b), b.identity);
+	const std::pair rank(kept_deployment(a), a.identity), other(kept_deployment(b), b.identity);
+	if (rank != other || rank.first == 0)
+		return rank < other;
+	return std::ranges::lexicographical_compare(leaders_of(a.remote), leaders_of(b.remote));
 }
 
 WantedCollection &wanted_collection(const RemoteTable &table)

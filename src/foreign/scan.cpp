@@ -211,8 +211,10 @@ private:
 	{
 		if (!is_target_ && !plan_.locks_rows)
 			return note_named_ids(reads_, named);
-		check_snapshot_reads(table_, key_column(), named.ids);
-		confirm_named_ids(reads_, named);
+		const std::span<const StoredVersion> now = confirm_named_ids(reads_, named);
+		if (const auto then = versions_in_snapshot(table_, named.ids)) /* they know no shard keys */
+			require_same_versions(table_, *then,
+								  named.keys ? StoredVersions(table_, key_column(), {named.ids}).sorted() : now);
 	}
 
 	/* A request that the COMMIT repeats needs no snapshot. Nor do named ids, whose versions tell all. But with shard

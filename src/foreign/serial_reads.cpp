@@ -3,6 +3,7 @@
  */
 #include <algorithm>
 #include <new>
+#include <utility>
 
 #include "foreign/remote_row.h"
 
@@ -29,6 +30,8 @@ struct SerialTable {
 	std::string_view key_column;
 	ArenaVector<StoredVersion> found; /* by searches */
 	SerialTable *next;
+	bool is_listed = false; /* among those that were read */
+	SerialTable *next_read = nullptr;
 };
 
 namespace {
@@ -45,10 +48,16 @@ struct LoggedRead {
 /* All in TopTransactionContext. */
 struct SerialReads {
 	SerialTable *tables;
+	SerialTable *read; /* without those whose reads have failed: their server may be down */
 	RowLog log;
 	int scans;
-	bool has_read;
 } serial;
+
+void list_as_read(SerialTable *table)
+{
+	if (!std::exchange(table->is_listed, true))
+		table->next_read = std::exchange(serial.read, table);
+}
 
 /* Replicas may return their groups in different orders. */
 uint64 digest_of_answer(std::string_view answer, int fields)
@@ -120,13 +129,13 @@ void note_answer(SerialTable *table, const Request &request, int fields, std::st
 	sent.append(request.body);
 	const LoggedRead head = {table, digest_of_answer(answer, fields), fields, sent.text->len};
 	serial.log.append({reinterpret_cast<const char *>(&head), sizeof(head)}, sent.bytes());
-	serial.has_read = true;
+	list_as_read(table);
 }
 
 void note_found(SerialTable *table, const StoredVersion &seen)
 {
 	table->found.push_back(seen);
-	serial.has_read = true;
+	list_as_read(table);
 }
 
 void count_serial_scan()
@@ -142,22 +151,20 @@ int serial_scans()
 /* If a node's transaction counted as the reader of tables that this one has written, the two would conflict. */
 void want_turns_of_reads()
 {
-	for (const SerialTable *table = serial.tables; table; table = table->next)
+	for (const SerialTable *table = serial.read; table; table = table->next_read)
 		if (!has_written_own_tables(table->remote))
 			want_as_read(table->remote);
 }
 
 void await_turns_of_reads()
 {
-	if (!serial.has_read)
-		return;
-	for (const SerialTable *table = serial.tables; table; table = table->next)
+	for (const SerialTable *table = serial.read; table; table = table->next_read)
 		await_turn(table->remote);
 }
 
 void declare_unreserved_reads()
 {
-	for (const SerialTable *table = serial.tables; table; table = table->next)
+	for (const SerialTable *table = serial.read; table; table = table->next_read)
 		if (hold_on(table->remote) == Hold::kNothing)
 			declare_read_through(table->table, own_tables_of(table->remote));
 }
@@ -166,7 +173,7 @@ void repeat_serial_reads()
 {
 	for (int64 place = 0; place < serial.log.size();)
 		run_while_reserved([&] { place = repeat_read_at(place); });
-	for (const SerialTable *table = serial.tables; table; table = table->next)
+	for (const SerialTable *table = serial.read; table; table = table->next_read)
 		for (size_t first = 0; first < table->found.size(); first += kPointsAtOnce)
 			run_while_reserved([&] {
 				check_found_points(*table,

@@ -122,6 +122,8 @@ std::span<const uint64> take_snapshots(ScannedTable *table, const ReadRequest &s
 		if (table->snapshots_of(row.name.key_hash).empty())
 			fresh.push_back({row.name.key_hash, row.field(0).value_or("")});
 	}
+	if (failure.sqlstate == ERRCODE_UNDEFINED_OBJECT || failure.sqlstate == ERRCODE_INSUFFICIENT_PRIVILEGE)
+		raise_failure(failure); /* the scan would fail in the same way */
 	MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
 	for (const ShardSnapshot &snapshot : fresh)
 		table->snapshots.push_back({snapshot.key_hash, bytes_of(bytea_of(snapshot.bytes))});
@@ -192,6 +194,7 @@ std::span<const uint64> leaders_of(const RemoteTable &table)
 			leaders.push_back(run);
 	if (failure.sqlstate != 0 && !is_old_server(failure))
 		raise_failure(failure);
+	std::ranges::sort(leaders);
 	return leaders;
 }
 

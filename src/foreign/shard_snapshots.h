@@ -16,15 +16,15 @@
 namespace vecext::foreign {
 
 /* Before each scan that names no points. Returns the shard keys that the scan covers, as IdsUnderKeys has them.
- * `key_column` is empty for none. It raises no failure of the server, but a COMMIT that needs the missing snapshot is
- * refused. */
+ * `key_column` is empty for none. It raises an error if the collection is unknown or forbidden. After another failure,
+ * a COMMIT that needs the missing snapshot is refused. */
 std::span<const uint64> begin_open_scan(Oid table, Oid user, std::string_view key_column, const ReadRequest &scan);
 
 /* How many the transaction has begun. It serves as a clock. */
 int64 open_scans();
 
-/* A number for each running PostgreSQL that leads one of the collection's shards, in the current memory context.
- * Empty for a server before 0.5.0. */
+/* A number for each running PostgreSQL that leads one of the collection's shards, ascending, in the current memory
+ * context. Empty for a server before 0.5.0. */
 std::span<const uint64> leaders_of(const RemoteTable &table);
 
 /* ---- for commit.h and transaction.h ---- */

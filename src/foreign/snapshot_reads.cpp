@@ -38,12 +38,15 @@ Oid index_of_ids(Relation table, const SpecialColumns &columns)
 	return type && strcmp(type, "point_id") == 0 ? table->rd_pkindex : InvalidOid;
 }
 
-/* A scan under the transaction's snapshot would take predicate locks, and the node's own write would meet them. */
-void add_snapshot_versions(Relation table, std::span<const IdBytes> ids, ArenaVector<StoredVersion> *found)
+/* False for a table that is no shard. A scan under the transaction's snapshot would take predicate locks, and the
+ * node's own write would meet them. */
+bool add_snapshot_versions(Relation table, std::span<const IdBytes> ids, ArenaVector<StoredVersion> *found)
 {
 	TupleDesc shape = RelationGetDescr(table);
 	const SpecialColumns columns(shape);
 	const Oid index = index_of_ids(table, columns);
+	if (!OidIsValid(index))
+		return false;
 	const Oid type = TupleDescAttr(shape, columns.id - 1)->atttypid;
 	const RegProcedure equals = get_opcode(lookup_type_cache(type, TYPECACHE_EQ_OPR)->eq_opr);
 	for (const IdBytes &id : ids) {
@@ -56,20 +59,7 @@ void add_snapshot_versions(Relation table, std::span<const IdBytes> ids, ArenaVe
 				found->push_back({{id, 0}, DatumGetUInt64(heap_getattr(row, columns.version, shape, &is_null)), 0});
 		systable_endscan(scan);
 	}
-}
-
-/* The Oids of the shards' tables that the transaction may have read. An attached table is none. */
-List *shards_in_snapshot(const RemoteTable &remote)
-{
-	const List *tables = IsolationUsesXactSnapshot() ? tables_in_snapshot(remote, views_read) : NIL;
-	List *shards = NIL;
-	for (int i = 0; i < list_length(tables); i++) {
-		Relation table = table_open(list_nth_oid(tables, i), AccessShareLock);
-		if (OidIsValid(index_of_ids(table, SpecialColumns(RelationGetDescr(table)))))
-			shards = lappend_oid(shards, RelationGetRelid(table));
-		table_close(table, AccessShareLock);
-	}
-	return shards;
+	return true;
 }
 
 } /* namespace */
@@ -86,25 +76,27 @@ void note_snapshot_read(Oid table)
 	MemoryContextSwitchTo(before);
 }
 
-bool has_snapshot_reads(const RemoteTable &table)
+std::optional<std::span<const StoredVersion>> versions_in_snapshot(const RemoteTable &table,
+																   std::span<const IdBytes> ids)
 {
-	return shards_in_snapshot(table) != NIL;
-}
-
-void check_snapshot_reads(const RemoteTable &table, std::string_view key_column, std::span<const IdBytes> ids)
-{
-	const List *shards = shards_in_snapshot(table);
+	const List *shards = IsolationUsesXactSnapshot() ? tables_in_snapshot(table, views_read) : NIL;
 	if (shards == NIL)
-		return;
+		return std::nullopt;
 	ArenaVector<StoredVersion> then;
 	then.init(pg::context_arena(CurrentMemoryContext), ids.size());
-	for (int i = 0; i < list_length(shards); i++) {
-		Relation shard = table_open(list_nth_oid(shards, i), AccessShareLock);
-		add_snapshot_versions(shard, ids, &then);
-		table_close(shard, AccessShareLock);
-	}
+	bool has_shard = false;
+	for (int i = 0; i < list_length(shards); i++)
+		if (Relation shard = try_table_open(list_nth_oid(shards, i), AccessShareLock)) {
+			has_shard = add_snapshot_versions(shard, ids, &then) || has_shard;
+			table_close(shard, AccessShareLock);
+		}
 	std::ranges::sort(then, {}, &StoredVersion::rank);
-	const std::span<const StoredVersion> now = StoredVersions(table, key_column, {ids}).sorted();
+	return has_shard ? std::optional<std::span<const StoredVersion>>(then) : std::nullopt;
+}
+
+void require_same_versions(const RemoteTable &table, std::span<const StoredVersion> then,
+						   std::span<const StoredVersion> now)
+{
 	const auto rest = std::ranges::mismatch(then, now, {}, &StoredVersion::rank, &StoredVersion::rank);
 	if (rest.in1 != then.end() && (rest.in2 == now.end() || rest.in1->id() < rest.in2->id()))
 		refuse_changed_point(table, rest.in1->id());

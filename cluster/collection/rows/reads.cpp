@@ -75,7 +75,7 @@ std::vector<ReadPart> parts_for(const State &state, const RowQuery &query, const
 {
 	std::vector<ReadPart> parts = state.shards.layout().for_read(selector);
 	const std::string key = has_shard_keys(state) ? shard::table_columns(state.schema, true).back().name : "";
-	if (!key.empty() && !query.has_key)
+	if (!key.empty() && !query.has_key && query.kind != rows::Read::kSnapshot) /* a snapshot has no points */
 		throw model::wrong_input("The collection has shard keys, so its table needs the column " + key + " jsonb")
 			.with_sqlstate(model::kColumnMismatch);
 	for (const RowTree &condition : query.conditions) {

@@ -309,6 +309,7 @@ def test_random_scans_guard_the_points_of_their_shard_keys(peers, seeds):
     sql.create("rented", sharding_method="custom")
     for key in (1, 2):
         peers[0].put("/collections/rented/shards", {"shard_key": key})
+    import_from(sql, "tenants", peers[1], "secret", "rented")
     upsert = f"INSERT INTO {table} (id, shard_key, payload) VALUES ({{0}}, '{{1}}', jsonb_build_object('n', {{2}}))"
     update = f"UPDATE {table} SET payload = jsonb_build_object('n', {{2}}) WHERE id = {{0}} AND shard_key = '{{1}}'"
     delete = f"DELETE FROM {table} WHERE id = {{0}} AND shard_key = '{{1}}'"
@@ -324,7 +325,8 @@ def test_random_scans_guard_the_points_of_their_shard_keys(peers, seeds):
         changed, written = ((draw.choice((1, 1, 2)), draw.choice((1, 2))) for _ in range(2))
         sql("BEGIN ISOLATION LEVEL REPEATABLE READ")
         for condition in conditions:
-            sql(f"SELECT {draw.choice(('id', 'count(*)'))} FROM {table} WHERE ({condition}) AND {ids}")
+            source = draw.choice((table, "tenants.rented"))
+            sql(f"SELECT {draw.choice(('id', 'count(*)'))} FROM {source} WHERE ({condition}) AND {ids}")
         if is_new := step < 3:
             changed = written = (1, turn)
             peers[0].put("/collections/rented/shards", {"shard_key": turn})
@@ -626,12 +628,48 @@ def test_a_clone_of_a_cluster_is_another_deployment(cluster):
     clone.start()  # it would refuse to start if it could reach its original
     sql = Session(original.start())
     import_from(sql, "staging", clone, "secret", "cloned")
+    sql("CREATE FOREIGN TABLE staging.gone (id point_id) SERVER staging")
     for turn, level in enumerate(LEVELS, 1):
         sql(f"BEGIN ISOLATION LEVEL {level}; {ADD.format('qdrant.cloned', 1)}; DELETE FROM staging.cloned")
         sql("INSERT INTO staging.cloned (id, payload) SELECT id, payload FROM qdrant.cloned; COMMIT")
         same([each.get("/collections/cloned/points/1")["payload"] for each in (original, clone)], [{"n": turn}] * 2)
-    original.stop()
+
+    def add(schemas):
+        own = Session(original)
+        for _ in range(20):
+            try:
+                own(f"BEGIN; {'; '.join(ADD.format(f'{schema}.cloned', 1) for schema in schemas)}; COMMIT")
+            except psycopg.errors.SerializationFailure as error:
+                assert "reservation" not in str(error), error
+                own("ROLLBACK")
+
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(add, itertools.permutations(("qdrant", "staging"))))
+    same(sql("SELECT payload FROM staging.cloned"), sql("SELECT payload FROM qdrant.cloned"))
+
     clone.stop()
+    for level, read in itertools.product(LEVELS, ("id = 1", "true")):
+        failing = f"DO 'BEGIN PERFORM FROM staging.gone WHERE {read}; EXCEPTION WHEN others THEN END'"
+        sql(f"BEGIN ISOLATION LEVEL {level}; {failing}; {ADD.format('qdrant.cloned', 1)}; COMMIT")
+    original.stop()
+
+
+def test_no_commit_holds_points_while_it_waits_behind_ddl(servers, pair):
+    sql, stop = pair[0], threading.Event()
+    tables = "SELECT 'qdrant_storage.c' || number || '_s0' FROM qdrant_storage.collections WHERE name = 'west'"
+    other = Session(servers[0])
+    shard = other.one(tables)
+
+    def lock_often():
+        while not stop.wait(0.005):
+            other(f"BEGIN; LOCK {shard}; COMMIT")
+
+    with ThreadPoolExecutor() as pool, contextlib.ExitStack() as ending:
+        ending.callback(stop.set)
+        locker = pool.submit(lock_often)
+        for _ in range(40):
+            sql(f"BEGIN ISOLATION LEVEL REPEATABLE READ; {ADD.format('banks.west', '0, 1, 2, 3')}; COMMIT")
+    locker.result()
 
 
 def test_a_server_that_may_only_read_gains_nothing_from_another(servers, pair):
