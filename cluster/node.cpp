@@ -19,6 +19,7 @@
 #include "api/rest/audit_route.h"
 #include "api/rest/collection_routes.h"
 #include "api/rest/dashboard_routes.h"
+#include "api/rest/embed_route.h"
 #include "api/rest/json_reader.h"
 #include "api/rest/point_routes.h"
 #include "api/rest/request_trace.h"
@@ -40,6 +41,7 @@
 #include "consensus/etcd_store.h"
 #include "config/version.h"
 #include "dispatch/cluster.h"
+#include "embedding/embedded_columns.h"
 #include "inference/embedder.h"
 #include "maintenance/replica_audit.h"
 #include "model/random_uuid.h"
@@ -276,6 +278,20 @@ auto cache_figures(const std::shared_ptr<postgres::Pool> &pool, const postgres::
 	return [cached, dispatcher] { return dispatcher->has_database() ? cached->read() : std::nullopt; };
 }
 
+/* `columns` is null on a peer. */
+auto embedding_figures(const std::shared_ptr<inference::Embedder> &embedder,
+					   const std::shared_ptr<embedding::EmbeddedColumns> &columns,
+					   const std::shared_ptr<dispatch::Dispatcher> &dispatcher)
+{
+	return [embedder, columns, dispatcher] {
+		model::EmbeddingFigures figures =
+			columns ? columns->figures(dispatcher->has_database()) : model::EmbeddingFigures();
+		for (const auto &[name, count] : embedder->tokens())
+			figures.tokens[name] += count;
+		return figures;
+	};
+}
+
 files::TlsFiles tls_files(const Settings &settings)
 {
 	const bool verify = settings.service.verify_https_client_certificate;
@@ -405,6 +421,7 @@ Node::Node(const Settings &settings)
 		else
 			start_alone();
 		start_snapshots();
+		start_embedding();
 		start_apis();
 		if (!settings.storage.recovery_mode)
 			snapshots_->start_schedule();
@@ -489,11 +506,19 @@ void Node::start_snapshots()
 	snapshots_->recover_at_start(settings_.startup_snapshots);
 }
 
+void Node::start_embedding()
+{
+	if (settings_.cluster.enabled || settings_.storage.recovery_mode)
+		return;
+	embedded_columns_ = std::make_shared<embedding::EmbeddedColumns>(
+		settings_, pool_, [quota = toc_->quota()] { quota->check_growth(); });
+}
+
 void Node::start_apis()
 {
 	const config::ServiceSettings &service = settings_.service;
-	dispatcher_ = std::make_shared<dispatch::Dispatcher>(toc_, cluster_,
-														 std::make_shared<inference::Embedder>(settings_.inference));
+	embedder_ = std::make_shared<inference::Embedder>(settings_.inference);
+	dispatcher_ = std::make_shared<dispatch::Dispatcher>(toc_, cluster_, embedder_);
 	authenticator_ = std::make_shared<auth::Authenticator>(
 		auth::Keys{service.api_key, service.alt_api_key, service.read_only_api_key, service.jwt_rbac},
 		[dispatcher = dispatcher_](const auth::ValueExists &claim) { return point_exists(*dispatcher, claim); });
@@ -534,6 +559,9 @@ void Node::stop_apis()
 void Node::stop()
 {
 	stop_apis();
+	if (embedded_columns_)
+		embedded_columns_->stop();
+	embedded_columns_.reset();
 	if (snapshots_) {
 		snapshots_->stop();
 		if (!snapshots_->wait_until_idle(kCleanUpTime))
@@ -585,7 +613,7 @@ std::string Node::start_postgres()
 	addresses_.sql_port = postgres.listen_port;
 	disk_->watch(*postgres_, conninfo);
 	postgres::update_extension(conninfo);
-	postgres::create_api_role(conninfo);
+	postgres::create_table_roles(conninfo);
 	return conninfo;
 }
 
@@ -618,7 +646,7 @@ void Node::open_collections(const std::string &conninfo)
 	settings.upkeep = {settings_.cluster.auto_heal_after, settings_.cluster.auto_rebalance};
 	settings.sql = {settings_.postgres.cluster_sql,
 					postgres_ ? postgres_->files().for_server(postgres_->api_socket()) : ""};
-	settings.api_pool = postgres::make_api_pool(settings_of_pool, settings_.postgres.api_url);
+	settings.api_pool = postgres::make_role_pool(settings_of_pool, postgres::kApiRole, settings_.postgres.api_url);
 	toc_ = std::make_shared<collection::TableOfContent>(pool_, std::move(settings), network_, replication_);
 }
 
@@ -629,13 +657,18 @@ void Node::start_http()
 	const auto service = std::make_shared<const api::rest::Service>(api::rest::Service{
 		settings_, dispatcher_, requests_, model::random_uuid(), cores(settings_), pool_size(settings_),
 		[snapshots = snapshots_] { return snapshots->activity(); }, database_figures(pool_, toc_, dispatcher_),
-		traces_.get(), audit, cache_figures(pool_, postgres_.get(), dispatcher_)});
+		traces_.get(), audit, cache_figures(pool_, postgres_.get(), dispatcher_),
+		embedding_figures(embedder_, embedded_columns_, dispatcher_)});
 	std::vector<api::rest::Route> routes = api::rest::service_routes(service);
 	for (const auto &more : {api::rest::collection_routes(dispatcher_), api::rest::point_routes(dispatcher_),
 							 api::rest::row_routes(dispatcher_), api::rest::snapshot_routes(snapshots_),
 							 api::rest::inspect_routes(service), api::rest::dashboard_routes(settings_)})
 		routes.insert(routes.end(), more.begin(), more.end());
 	routes.push_back(api::rest::audit_route(settings_.audit, network_));
+	routes.push_back(api::rest::embed_route(
+		[embedder = embedder_](const std::string &model_name, std::string_view text, model::Deadline deadline) {
+			return embedder->embed_texts(model_name, {&text, 1}, inference::Purpose::kSearch, deadline).front();
+		}));
 	if (settings_.storage.recovery_mode)
 		api::rest::restrict_to_recovery(routes, *settings_.storage.recovery_mode);
 

@@ -22,6 +22,9 @@ namespace vecext {
 namespace consensus {
 class EtcdStore;
 }
+namespace embedding {
+class EmbeddedColumns;
+}
 namespace peer {
 class Network;
 }
@@ -61,6 +64,7 @@ private:
 	void start_as_peer();
 	void import_as_single_node();
 	void start_snapshots();
+	void start_embedding();
 	void start_apis();
 	std::string start_postgres();
 	void open_collections(const std::string &conninfo);
@@ -84,6 +88,8 @@ private:
 	std::unique_ptr<consensus::EtcdStore> store_;
 	std::shared_ptr<replication::Replication> replication_;
 	std::shared_ptr<dispatch::Cluster> cluster_;
+	std::shared_ptr<inference::Embedder> embedder_;
+	std::shared_ptr<embedding::EmbeddedColumns> embedded_columns_; /* null on a peer */
 	std::shared_ptr<dispatch::Dispatcher> dispatcher_;
 	std::shared_ptr<snapshot::Snapshots> snapshots_;
 	std::shared_ptr<const auth::Authenticator> authenticator_;

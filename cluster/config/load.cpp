@@ -181,9 +181,12 @@ void read_tls(const Reader &reader, TlsSettings &out)
 void read_postgres(const Reader &reader, Layers &layers, PostgresSettings &out)
 {
 	reader.read("postgres.url", out.url);
-	reader.read("postgres.api_url", out.api_url);
-	if (out.url.empty() && !out.api_url.empty())
-		throw ConfigError("postgres.api_url is for an external server, but postgres.url is not set");
+	for (const auto &[key, url] :
+		 {std::pair("postgres.api_url", &out.api_url), {"postgres.embedder_url", &out.embedder_url}}) {
+		reader.read(key, *url);
+		if (out.url.empty() && !url->empty())
+			throw ConfigError(std::string(key) + " is for an external server, but postgres.url is not set");
+	}
 	reader.read("postgres.pool_size", out.pool_size, 0, 1000);
 	reader.read("postgres.cluster_sql", out.cluster_sql);
 	reader.read("postgres.keep_to_cores", out.keep_to_cores);

@@ -155,6 +155,7 @@ struct TlsSettings {
 struct PostgresSettings {
 	std::string url;                      /* "": an embedded server */
 	std::string api_url;                  /* for attached tables; "": the same server, as qdrant_api */
+	std::string embedder_url;             /* for embedded columns; "": the same server, as qdrant_embedder */
 	uint32_t pool_size = 0;               /* 0: by the number of cores */
 	bool keep_to_cores = true;            /* searches and updates, with the embedded server */
 	bool cluster_sql = true;              /* SQL reaches this node through vecext_fdw */

@@ -41,6 +41,7 @@ Embedder::Embedder(config::InferenceSettings settings) : settings_(std::move(set
 		if (!listed.api_key.empty() && listed.url.find("/openai/deployments/") != std::string::npos) /* Azure */
 			options.headers.push_back("api-key: " + listed.api_key);
 		endpoints_.try_emplace(&listed, std::move(options));
+		tokens_.try_emplace(&listed, 0);
 	}
 }
 
@@ -79,6 +80,34 @@ void Embedder::embed(const std::vector<Slot> &slots, Purpose purpose, model::Dea
 				leftovers_.keep(input, purpose, *vectors.front());
 		throw;
 	}
+}
+
+std::vector<model::DenseVector> Embedder::embed_texts(const std::string &model_name,
+													  std::span<const std::string_view> texts, Purpose purpose,
+													  model::Deadline deadline)
+{
+	std::vector<model::Vector> vectors(texts.size());
+	std::vector<Slot> slots;
+	for (size_t i = 0; i < texts.size(); i++) {
+		vectors[i] = model::InferenceInput{model::InferenceInput::kDocument, model_name, std::string(texts[i]), {}, {}};
+		slots.push_back({&vectors[i], nullptr});
+	}
+	embed(slots, purpose, deadline);
+	std::vector<model::DenseVector> dense;
+	for (model::Vector &vector : vectors) {
+		if (!std::holds_alternative<model::DenseVector>(vector))
+			throw model::wrong_input("Model `" + model_name + "` does not return dense vectors");
+		dense.push_back(std::get<model::DenseVector>(std::move(vector)));
+	}
+	return dense;
+}
+
+std::map<std::string, uint64_t> Embedder::tokens() const
+{
+	std::map<std::string, uint64_t> by_name;
+	for (const auto &[listed, count] : tokens_)
+		by_name[listed->name] = count;
+	return by_name;
 }
 
 const config::InferenceModel *Embedder::find_model(const std::string &name) const
@@ -122,9 +151,13 @@ Embeddings Embedder::embed_batch(Batch batch, Purpose purpose, model::Deadline d
 	const std::string &name = batch.front()->model;
 	const config::InferenceModel *listed = find_model(name);
 	Endpoint &endpoint = endpoints_.at(listed);
-	if (listed)
-		return read_openai_answer(endpoint.post(openai_request(batch, purpose, *listed), name, deadline), batch);
-	return read_qdrant_answer(endpoint.post(qdrant_request(batch, purpose, settings_.token), name, deadline), batch);
+	if (!listed)
+		return read_qdrant_answer(endpoint.post(qdrant_request(batch, purpose, settings_.token), name, deadline),
+								  batch);
+	Embeddings found =
+		read_openai_answer(endpoint.post(openai_request(batch, purpose, *listed), name, deadline), batch);
+	tokens_.at(listed) += found.tokens;
+	return found;
 }
 
 } /* namespace vecext::inference */

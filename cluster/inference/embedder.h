@@ -21,6 +21,13 @@ public:
 	 * call, and equal ones are sent once. After a failure, the finished ones are kept for a repetition. */
 	void embed(const std::vector<Slot> &slots, Purpose purpose, model::Deadline deadline);
 
+	/* The same for texts of one model. It also throws unless all vectors are dense. */
+	std::vector<model::DenseVector> embed_texts(const std::string &model_name, std::span<const std::string_view> texts,
+												Purpose purpose, model::Deadline deadline);
+
+	/* By listed model, since the start. */
+	std::map<std::string, uint64_t> tokens() const;
+
 	/* For good: calls fail within a second. */
 	void stop() { is_stopped_ = true; }
 
@@ -33,6 +40,7 @@ private:
 	const config::InferenceSettings settings_;
 	std::atomic<bool> is_stopped_ = false;
 	std::map<const config::InferenceModel *, Endpoint> endpoints_; /* null stands for inference.address */
+	std::map<const config::InferenceModel *, std::atomic<uint64_t>> tokens_;
 	Leftovers leftovers_;
 };
 

@@ -14,6 +14,14 @@ namespace {
 
 constexpr size_t kMaxAnswerBytes = 256 << 20;
 
+/* llama.cpp answers a text that is too long with 500. */
+bool refuses_input(const http_client::Answer &answer)
+{
+	const long status = answer.head.status;
+	return status == 400 || status == 413 || status == 422 ||
+		   (status == 500 && complaint_in(answer.body, "").find("too large to process") != std::string::npos);
+}
+
 } /* namespace */
 
 Endpoint::Endpoint(Options options) : options_(std::move(options))
@@ -50,7 +58,7 @@ http_client::Answer Endpoint::send_with_retries(const http_client::Request &requ
 	for (scheduling::Retries retries(request.deadline, http_client::pauses(options_.retries), options_.stop);;) {
 		try {
 			http_client::Answer answer = send_once(request);
-			if (!http_client::is_passing_status(answer.head.status) ||
+			if (!http_client::is_passing_status(answer.head.status) || refuses_input(answer) ||
 				!retries.pause(http_client::retry_after(answer.head)))
 				return answer;
 		} catch (const http_client::TransferError &) {
@@ -81,7 +89,7 @@ model::Error Endpoint::refusal(const http_client::Answer &answer, const std::str
 	std::string complaint = complaint_in(answer.body, options_.secret);
 	if (!complaint.empty())
 		complaint.insert(0, ": ");
-	if (status == 400 || status == 413 || status == 422)
+	if (refuses_input(answer))
 		return {model::ErrorKind::kInference,
 				fmt::format("{} refused the input with status {}{}", service, status, complaint)};
 	spdlog::warn("inference: POST {} got status {}{}",

@@ -18,24 +18,24 @@ SELECT session_user, concat_ws(', ', (SELECT typnamespace::regnamespace FROM pg_
 FROM pg_settings WHERE name = 'search_path')";
 
 /* Without a database's name, libpq takes the user's. */
-std::string as_api_role(const std::string &conninfo)
+std::string as_role(const std::string &conninfo, const TableRole &role)
 {
 	ConnectionOptions options = parse_conninfo(conninfo);
 	if (options.contains("user") && !getenv("PGDATABASE"))
 		options.emplace("dbname", options["user"]);
 	options.erase("password");
-	options["user"] = "qdrant_api";
+	options["user"] = role.name;
 	return to_conninfo(options);
 }
 
 /* A pooler may log in as another role than its client named, and that role may pass all policies. */
-void prepare_api_session(Connection &connection)
+void prepare_role_session(Connection &connection, const TableRole &role)
 {
 	const Result found = connection.command(fmt::format(kApiSession, connection.types().point_id));
-	if (found.text(0, 0) != "qdrant_api")
-		throw model::internal("attached tables need a session of the role qdrant_api, not of \"" + found.text(0, 0) +
-							  "\". Set postgres.api_url");
-	connection.guard("current_user = 'qdrant_api'");
+	if (found.text(0, 0) != role.name)
+		throw model::internal(fmt::format(R"({} need a session of the role {}, not of "{}". Set {})", role.users,
+										  role.name, found.text(0, 0), role.setting));
+	connection.guard(fmt::format("current_user = '{}'", role.name));
 	connection.configure(connection.path_settings("pg_vecext_plans", found.text(0, 1)));
 	connection.configure({{"timezone", "UTC"}, {"extra_float_digits", "1"}, {"vecext.hot_payload_updates", "off"}});
 	/* The library of 0.4.0 would refuse the overloads that the tables' owners call. */
@@ -46,19 +46,25 @@ void prepare_api_session(Connection &connection)
 
 } /* namespace */
 
-void create_api_role(const std::string &conninfo)
+void create_table_roles(const std::string &conninfo)
 {
 	Connection connection(conninfo, kNoDeadline);
-	if (connection.command("SELECT to_regrole('qdrant_api')").is_null(0, 0))
-		connection.command("CREATE ROLE qdrant_api LOGIN");
+	for (const TableRole &role : {kApiRole, kEmbedderRole})
+		if (connection.command(fmt::format("SELECT to_regrole('{}')", role.name)).is_null(0, 0))
+			connection.command(fmt::format("CREATE ROLE {} {}", role.name, role.attributes));
 }
 
-std::shared_ptr<Pool> make_api_pool(PoolSettings main, const std::string &api_url)
+std::shared_ptr<Pool> make_role_pool(PoolSettings main, const TableRole &role, const std::string &url,
+									 Connection::Settings settings)
 {
-	main.conninfo = api_url.empty() ? as_api_role(main.conninfo) : api_url;
+	main.conninfo = url.empty() ? as_role(main.conninfo, role) : url;
 	main.cores.clear(); /* the seats belong to the main pool */
 	auto pool = std::make_shared<Pool>(std::move(main));
-	pool->check_sessions(prepare_api_session);
+	pool->check_sessions([role, settings = std::move(settings)](Connection &connection) {
+		prepare_role_session(connection, role);
+		if (!settings.empty())
+			connection.configure(settings);
+	});
 	return pool;
 }
 

@@ -1,7 +1,7 @@
 /*
- * api_role.h: the sessions that read and write attached tables.
+ * api_role.h: the sessions that read and write users' tables.
  *
- * They log in as qdrant_api. SET ROLE would not do, because a function of the table's owner could undo it.
+ * They log in as a role of their own. SET ROLE would not do, because a function of the table's owner could undo it.
  */
 #pragma once
 
@@ -9,10 +9,20 @@
 
 namespace vecext::postgres {
 
-/* On the embedded server. The role has no password, so only the private socket lets it in. */
-void create_api_role(const std::string &conninfo);
+struct TableRole {
+	const char *name, *attributes; /* as CREATE ROLE takes them */
+	const char *users, *setting;   /* for errors: what needs the role, and the setting with its connection string */
+};
 
-/* A pool like that of `main`, which connects when it is first used. `api_url` may be empty. */
-std::shared_ptr<Pool> make_api_pool(PoolSettings main, const std::string &api_url);
+inline constexpr TableRole kApiRole = {"qdrant_api", "LOGIN", "attached tables", "postgres.api_url"};
+inline constexpr TableRole kEmbedderRole = {"qdrant_embedder", "LOGIN BYPASSRLS", "embedded columns",
+											"postgres.embedder_url"};
+
+/* On the embedded server. The roles have no passwords, so only the private socket lets them in. */
+void create_table_roles(const std::string &conninfo);
+
+/* A pool like that of `main`, which connects when it is first used. `url` may be empty. Its sessions get `settings`. */
+std::shared_ptr<Pool> make_role_pool(PoolSettings main, const TableRole &role, const std::string &url,
+									 Connection::Settings settings = {});
 
 } /* namespace vecext::postgres */

@@ -135,3 +135,135 @@ BEGIN
 			pg_catalog.concat_ws(': ', pg_catalog.concat('the rebalancing has ', status), result OPERATOR(pg_catalog.->>) 'error');
 	END IF;
 END $$;
+
+-- embedded columns: docs/reference/embedded-columns.md. As with attached tables, vecextd installs the functions in
+-- qdrant_storage, and the caller needs the privilege to execute those.
+
+-- `owned` is a table that the caller must own.
+CREATE FUNCTION require_embeddings(owned regclass DEFAULT NULL) RETURNS void LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+	IF to_regclass('qdrant_storage.embedded_columns') IS NULL THEN
+		RAISE object_not_in_prerequisite_state USING MESSAGE = 'vecextd 0.5.0 or later has not run on this database yet',
+			HINT = 'Start it with --postgres-url.';
+	ELSIF NOT pg_has_role((SELECT relowner FROM pg_class WHERE oid = owned), 'USAGE') THEN
+		RAISE insufficient_privilege USING MESSAGE = format('must be owner of table %s', owned);
+	END IF;
+END $$;
+
+CREATE FUNCTION steps_to_embed(relation regclass, column_name name, model text, source name[], keep_existing boolean,
+	is_concurrent boolean) RETURNS SETOF text LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+	PERFORM qdrant_admin.require_embeddings(relation);
+	RETURN QUERY SELECT qdrant_storage.embed_column(relation, column_name, model, source, keep_existing, is_concurrent);
+END $$;
+
+CREATE PROCEDURE embed_column(relation regclass, column_name name, model text, source name[], keep_existing boolean DEFAULT false)
+	AS 'MODULE_PATHNAME', 'vecext_fdw_embed_column' LANGUAGE C;
+
+CREATE PROCEDURE end_embedding(relation regclass, given text, column_name name) LANGUAGE plpgsql
+SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+	step text;
+BEGIN
+	PERFORM qdrant_admin.require_embeddings(relation);
+	FOR step IN SELECT qdrant_storage.stop_embedding(relation, given, column_name) LOOP
+		EXECUTE step;
+	END LOOP;
+END $$;
+
+-- The table may be gone, so it is named by a text. That is looked up in the caller's search_path.
+CREATE PROCEDURE stop_embedding(relation text, column_name name) LANGUAGE plpgsql AS $$
+BEGIN
+	CALL qdrant_admin.end_embedding(pg_catalog.to_regclass(relation), relation, column_name);
+END $$;
+
+-- Rows are counted with the caller's privileges. Without them, the counts are NULL unless one table was asked for.
+CREATE FUNCTION embedded_columns(wanted regclass DEFAULT NULL) RETURNS TABLE (relation text, column_name name, model text,
+	source name[], waiting bigint, refused bigint, problem text, is_broken boolean)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET row_security = off SET jit = off AS $$
+DECLARE
+	e record;
+BEGIN
+	PERFORM qdrant_admin.require_embeddings();
+	FOR e IN SELECT * FROM qdrant_storage.describe_embeddings() d WHERE wanted IS NULL OR d.relation = wanted::text LOOP
+		SELECT e.relation, e.column_name, e.model, e.source, NULL, NULL, coalesce(e.fault, e.problem), e.fault IS NOT NULL
+		INTO relation, column_name, model, source, waiting, refused, problem, is_broken;
+		BEGIN
+			IF NOT is_broken THEN
+				EXECUTE format('WITH g AS (SELECT * FROM qdrant_storage.refusals_of(%s)) %s', e.number, e.sql ->> 'count')
+				INTO waiting, refused;
+			END IF;
+		EXCEPTION WHEN insufficient_privilege THEN
+			IF wanted IS NOT NULL THEN
+				RAISE;
+			END IF;
+		END;
+		RETURN NEXT;
+	END LOOP;
+END $$;
+
+CREATE FUNCTION refused_embeddings() RETURNS TABLE (relation text, column_name name, key text[], reason text, retry_at timestamptz)
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET row_security = off SET jit = off AS $$
+DECLARE
+	e record;
+BEGIN
+	PERFORM qdrant_admin.require_embeddings();
+	FOR e IN SELECT * FROM qdrant_storage.describe_embeddings() WHERE fault IS NULL LOOP
+		BEGIN
+			RETURN QUERY EXECUTE format('WITH g AS (SELECT * FROM qdrant_storage.refusals_of(%s))'
+				' SELECT $1, $2, g.key, g.reason, g.retry_at %s', e.number, e.sql ->> 'refused') USING e.relation, e.column_name;
+		EXCEPTION WHEN insufficient_privilege THEN
+			RAISE WARNING 'the refused rows of % are left out: %', e.relation, SQLERRM;
+		END;
+	END LOOP;
+END $$;
+
+CREATE VIEW embedded_columns AS
+SELECT relation, column_name, model, source, waiting, refused, problem FROM embedded_columns(NULL::pg_catalog.regclass);
+CREATE VIEW refused_embeddings AS SELECT * FROM refused_embeddings();
+GRANT SELECT ON embedded_columns, refused_embeddings TO PUBLIC;
+
+-- One look of wait_for_embeddings(). `pause` is NULL when nothing waits. Counting takes at most a tenth of the time.
+CREATE PROCEDURE look_at_embeddings(relation regclass, patience interval, INOUT waiting numeric, INOUT problem text,
+	INOUT since timestamptz, INOUT pause interval) LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+	began timestamptz := clock_timestamp();
+	seen record;
+BEGIN
+	SELECT count(*) AS columns, sum(e.waiting) AS waiting, min(e.problem) AS problem,
+		min(e.problem) FILTER (WHERE e.is_broken) AS fault INTO seen
+	FROM qdrant_admin.embedded_columns(look_at_embeddings.relation) e WHERE look_at_embeddings.relation IS NOT NULL;
+	IF seen.columns = 0 THEN
+		RAISE undefined_object USING MESSAGE = format('%s has no embedded column', coalesce(relation::text, 'NULL'));
+	ELSIF seen.fault IS NOT NULL THEN
+		RAISE object_not_in_prerequisite_state USING MESSAGE = seen.fault;
+	ELSIF seen.waiting IS DISTINCT FROM waiting THEN
+		since := began;
+	ELSIF began - since > patience THEN
+		RAISE system_error USING MESSAGE = format('%s rows of %s still wait for their vectors: %s', waiting, relation,
+			coalesce(seen.problem, 'vecextd is not running, or the rows are locked'));
+	END IF;
+	IF seen.waiting > 0 AND seen.problem IS DISTINCT FROM problem AND seen.problem IS NOT NULL THEN
+		RAISE NOTICE '%', seen.problem;
+	END IF;
+	waiting := seen.waiting;
+	problem := seen.problem;
+	pause := CASE WHEN waiting > 0 THEN greatest('0.1 s', 10 * (clock_timestamp() - began)) END;
+END $$;
+
+-- It commits first, because vecextd sees only committed texts.
+CREATE PROCEDURE wait_for_embeddings(relation regclass, patience interval DEFAULT '2 minutes') LANGUAGE plpgsql AS $$
+DECLARE
+	waiting numeric;
+	problem pg_catalog.text;
+	since pg_catalog.timestamptz;
+	pause interval;
+BEGIN
+	COMMIT;
+	LOOP
+		CALL qdrant_admin.look_at_embeddings(relation, patience, waiting, problem, since, pause);
+		EXIT WHEN pause IS NULL;
+		COMMIT;
+		PERFORM pg_catalog.pg_sleep_for(pause);
+	END LOOP;
+END $$;

@@ -18,10 +18,7 @@ namespace {
 
 Endpoint admin_endpoint()
 {
-	const Oid server = get_foreign_server_oid(kOwnServer, false);
-	if (strcmp(GetForeignDataWrapper(GetForeignServer(server)->fdwid)->fdwname, "vecext_fdw") != 0)
-		ereport(ERROR,
-				(errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("server \"%s\" does not use vecext_fdw", kOwnServer)));
+	const Oid server = own_server_oid();
 	if (!DatumGetBool(
 			DirectFunctionCall2(has_server_privilege_id, ObjectIdGetDatum(server), CStringGetTextDatum("USAGE"))))
 		aclcheck_error(ACLCHECK_NO_PRIV, OBJECT_FOREIGN_SERVER, kOwnServer);

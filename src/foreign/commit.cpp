@@ -335,7 +335,8 @@ std::span<const SnapshotCheck> snapshot_checks(SentRows sent)
 void check_snapshot(const SnapshotCheck &check)
 {
 	const RemoteTable &table = check.target->remote;
-	require_same_versions(table, check.then, StoredVersions(table, check.target->form.key_column, {check.ids}).sorted());
+	require_same_versions(table, check.then,
+						  StoredVersions(table, check.target->form.key_column, {check.ids}).sorted());
 }
 
 /* False if the transaction has read each point before any request that could have missed it. */

@@ -179,6 +179,15 @@ Endpoint endpoint_of(Oid server, Oid user)
 	return endpoint;
 }
 
+Oid own_server_oid()
+{
+	const ForeignServer *server = GetForeignServerByName(kOwnServer, false);
+	if (strcmp(GetForeignDataWrapper(server->fdwid)->fdwname, "vecext_fdw") != 0)
+		ereport(ERROR,
+				(errcode(ERRCODE_WRONG_OBJECT_TYPE), errmsg("server \"%s\" does not use vecext_fdw", kOwnServer)));
+	return server->serverid;
+}
+
 std::optional<Endpoint> own_endpoint(Oid user)
 {
 	const ForeignServer *server = GetForeignServerByName(kOwnServer, true);

@@ -30,6 +30,9 @@ struct Endpoint {
 /* A user needs no mapping. InvalidOid stands for the current one. */
 Endpoint endpoint_of(Oid server, Oid user);
 
+/* Of kOwnServer. Raises an error if that is missing, or uses another wrapper. */
+Oid own_server_oid();
+
 /* Of kOwnServer. Unset if this database has none, or only a copy of another database's. */
 std::optional<Endpoint> own_endpoint(Oid user);
 

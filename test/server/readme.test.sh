@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../harness/tap.sh"
 
 # These need vecextd. The suites server_manual, cluster_sql and orms paste them.
-elsewhere='server/(storage|sql-writes|attached-tables)|operations/(security|shared-database)|cluster/(sql|orms)'
+elsewhere='server/(storage|sql-writes|attached-tables|embedded-columns)|operations/(security|shared-database)|cluster/(sql|orms)'
 mapfile -t pages < <(cd "$repo/docs" && grep -oE '[a-z/-]+\.md' README.md | xargs grep -sl '^```sql$' | grep -vE "^($elsewhere).md")
 at_least "${#pages[@]}" 25 "the manual has pages with SQL"
 

@@ -64,6 +64,26 @@ telemetry::Families cache_families(const model::CacheFigures &figures)
 			telemetry::counter("postgres_block_reads_total", "pages read from files", figures.block_reads)};
 }
 
+telemetry::Families embedding_families(const model::EmbeddingFigures &figures)
+{
+	auto waiting =
+		telemetry::gauges("embedding_waiting_rows", "rows of an embedded column that wait for their vectors");
+	auto refused = telemetry::gauges("embedding_refused_rows", "rows of an embedded column that cannot get a vector");
+	auto problem = telemetry::gauges("embedding_problem", "whether an embedded column is not being kept current");
+	for (const model::EmbeddedColumnFigures &one : figures.columns) {
+		const telemetry::MetricLabels labels = {{"table", one.table}, {"column", one.column}};
+		telemetry::add(problem, one.has_problem ? 1 : 0, labels);
+		if (one.rows) {
+			telemetry::add(waiting, static_cast<double>(one.rows->waiting), labels);
+			telemetry::add(refused, static_cast<double>(one.rows->refused), labels);
+		}
+	}
+	auto tokens = telemetry::counters("embedding_tokens_total", "tokens that a model's service has reported");
+	for (const auto &[name, count] : figures.tokens)
+		telemetry::add(tokens, static_cast<double>(count), {{"model", name}});
+	return {waiting, refused, problem, tokens};
+}
+
 telemetry::Families tracing_families(const telemetry::ExportFigures &figures)
 {
 	return {

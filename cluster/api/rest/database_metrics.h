@@ -5,6 +5,7 @@
 
 #include "model/cache_figures.h"
 #include "model/database_figures.h"
+#include "model/embedding_figures.h"
 #include "telemetry/otlp_exporter.h"
 #include "telemetry/prometheus.h"
 
@@ -13,6 +14,7 @@ namespace vecext::api::rest {
 telemetry::Families database_families(const model::DatabaseFigures &figures,
 									  const std::vector<std::string> &collections);
 telemetry::Families cache_families(const model::CacheFigures &figures);
+telemetry::Families embedding_families(const model::EmbeddingFigures &figures);
 telemetry::Families tracing_families(const telemetry::ExportFigures &figures);
 
 } /* namespace vecext::api::rest */

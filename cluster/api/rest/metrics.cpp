@@ -429,6 +429,7 @@ public:
 		append(families, database_families(service_.database_figures(), service_.dispatcher->list_collections()));
 		if (const auto cache = service_.cache_figures())
 			append(families, cache_families(*cache));
+		append(families, embedding_families(service_.embedding_figures()));
 		append(families, tracing_families(service_.traces->export_figures()));
 		append(families, memory_families());
 		append(families, process_families());

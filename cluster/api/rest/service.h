@@ -13,6 +13,7 @@
 #include "dispatch/dispatcher.h"
 #include "model/cache_figures.h"
 #include "model/database_figures.h"
+#include "model/embedding_figures.h"
 #include "snapshot/activity.h"
 #include "telemetry/request_statistics.h"
 
@@ -37,6 +38,7 @@ struct Service {
 	const telemetry::Traces *traces = nullptr; /* outlives the routes, which need it */
 	std::shared_ptr<maintenance::ReplicaAudit> audit{};
 	std::function<std::optional<model::CacheFigures>()> cache_figures = [] { return std::nullopt; };
+	std::function<model::EmbeddingFigures()> embedding_figures = [] { return model::EmbeddingFigures(); };
 	std::chrono::system_clock::time_point started = std::chrono::system_clock::now();
 };
 

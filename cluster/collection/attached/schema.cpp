@@ -7,6 +7,7 @@
 
 #include <fmt/core.h>
 
+#include "collection/attached/embeddings.h"
 #include "collection/attached/text_indexes.h"
 
 namespace vecext::collection {
@@ -171,7 +172,8 @@ BEGIN
 			'has_children', r.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = r.oid),
 			'text_indexes', qdrant_storage.text_indexes_of(r.oid),
 			'column_names', ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = r.oid AND attnum > 0 ORDER BY attnum),
-			'columns', (SELECT coalesce(jsonb_agg(c), '[]') FROM qdrant_storage.columns_of(r.oid) c WHERE c.may_select),
+			'columns', (SELECT coalesce(jsonb_agg(c), '[]') FROM qdrant_storage.columns_of(r.oid) c WHERE c.may_select
+				AND CASE WHEN right(c.name, 6) = '_stamp' THEN NOT qdrant_storage.is_stamp(r.oid, c.place) ELSE true END),
 			'indexes', (SELECT coalesce(jsonb_agg(i), '[]') FROM qdrant_storage.indexes_of(r.oid) i)))::text,
 		(WITH RECURSIVE parts (oid) AS (SELECT r.oid WHERE NOT r.hides_rows
 				UNION ALL SELECT inhrelid FROM pg_inherits JOIN parts ON inhparent = parts.oid)
@@ -263,10 +265,12 @@ DECLARE
 BEGIN
 	FOR item IN SELECT 'FUNCTION ' || oid::regprocedure FROM pg_proc
 			WHERE pronamespace = 'qdrant_storage'::regnamespace AND proowner <> catalog_owner AND proname IN ('columns_of',
-				'cast_indexes_of', 'text_indexes_of',
+				'cast_indexes_of', 'text_indexes_of', 'admit_embedder', 'is_stamp', 'stale_indexes_of', 'key_sql_of',
+				'check_embedding', 'describe_embeddings', 'refusals_of', 'embed_column', 'stop_embedding',
 				'indexes_of', 'check_attachment', 'describe_attachments', 'attach_table', 'detach_table', 'attached_tables')
 		UNION ALL SELECT 'TABLE ' || oid::regclass FROM pg_class WHERE relnamespace = 'qdrant_storage'::regnamespace
-			AND relowner <> catalog_owner AND relname IN ('attachments', 'attached_aliases', 'sql_writes')
+			AND relowner <> catalog_owner AND relname IN ('attachments', 'attached_aliases', 'sql_writes', 'embedding_models',
+				'embedded_columns', 'refused_embeddings')
 	LOOP
 		EXECUTE format('ALTER %s OWNER TO %s', item, catalog_owner::regrole);
 	END LOOP;
@@ -277,8 +281,8 @@ END $$;
 
 std::string attachments_script()
 {
-	return fmt::format(kAttachmentTables, kFirstAttachment) + text_indexes_script() + kDescribingFunctions +
-		   kAttachingFunctions;
+	return fmt::format(kAttachmentTables, kFirstAttachment) + text_indexes_script() + embeddings_script() +
+		   kDescribingFunctions + kAttachingFunctions;
 }
 
 } /* namespace vecext::collection */

@@ -114,6 +114,13 @@ groups:
         annotations:
           summary: "The write lock of {{ $labels.job }} has been set for an hour."
 
+      - alert: EmbeddingStopped
+        expr: embedding_problem > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The column {{ $labels.column }} of {{ $labels.table }} on {{ $labels.instance }} gets no vectors."
+
   - name: vecextd-cluster
     rules:
       # Every peer reports the number for the whole cluster.

@@ -182,6 +182,7 @@ def test_a_failure_writes_nothing(node):
     fresh = itertools.count(100)  # a repeated text would not be sent again
     for failures, status, words in [
         ([(503, "")] * 3, 500, "status 503"),
+        ([(500, {"error": {"message": "input (702 tokens) is too large to process"}})], 400, "702 tokens"),
         ([(429, "", ("Retry-After", 3600))], 429, "too many requests"),
         ([(401, {"error": {"message": f"wrong key {KEY}"}})], 500, "status 401"),
         ([(400, {"error": {"message": f"too\nlong for {KEY} " + "é" * 999}})], 400, "too long for ***"),

@@ -70,6 +70,18 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'embedding_problem{instance="a", table="bad", column="v"}', values: 1x20}
+      - {series: 'embedding_problem{instance="a", table="mended", column="v"}', values: 1x10 0x9}
+    alert_rule_test:
+      - {alertname: EmbeddingStopped, eval_time: 10m}
+      - alertname: EmbeddingStopped
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, table: bad, column: v}
+            exp_annotations: {summary: The column v of bad on a gets no vectors.}
+
+  - interval: 1m
+    input_series:
       - {series: 'rest_responses_total{instance="bad", endpoint="r", status="200"}', values: 0+98x20}
       - {series: 'rest_responses_total{instance="bad", endpoint="r", status="503"}', values: 0+2x20}
       - {series: 'grpc_responses_total{instance="bad gRPC", endpoint="g", status="0"}', values: 0+95x20}

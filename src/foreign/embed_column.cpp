@@ -1,0 +1,102 @@
+/*
+ * embed_column.cpp: the procedure qdrant_admin.embed_column(), which runs the steps that vecextd's schema lists for it.
+ *
+ * It is in C because no other procedure can build an index concurrently.
+ */
+#include "pg/compat.h"
+
+extern "C" {
+#include "access/xact.h"
+#include "catalog/pg_type.h"
+#include "executor/spi.h"
+#include "tcop/tcopprot.h"
+#include "tcop/utility.h"
+#include "utils/builtins.h"
+#include "utils/snapmgr.h"
+}
+
+#include <array>
+#include <string_view>
+
+#include "pg/error.h"
+
+namespace vecext::foreign {
+
+namespace {
+
+/* A concurrent build commits. That would end the SPI connection of a procedure or DO block that has called us. */
+bool may_commit_freely(FunctionCallInfo fcinfo)
+{
+	return fcinfo->context && IsA(fcinfo->context, CallContext) && !castNode(CallContext, fcinfo->context)->atomic &&
+		   !SPI_inside_nonatomic_context();
+}
+
+/* Of char *, in the caller's memory, which outlasts a commit. */
+List *steps_to_embed(FunctionCallInfo fcinfo, bool concurrently)
+{
+	constexpr int kGiven = 5;
+	std::array<Oid, kGiven + 1> types = {REGCLASSOID, NAMEOID, TEXTOID, NAMEARRAYOID, BOOLOID, BOOLOID};
+	std::array<Datum, kGiven + 1> values{};
+	for (int i = 0; i < kGiven; i++) {
+		if (PG_ARGISNULL(i))
+			ereport(ERROR, (errcode(ERRCODE_NULL_VALUE_NOT_ALLOWED),
+							errmsg("argument %d of embed_column() cannot be null", i + 1)));
+		values[i] = PG_GETARG_DATUM(i);
+	}
+	values[kGiven] = BoolGetDatum(concurrently);
+	MemoryContext caller = CurrentMemoryContext;
+	SPI_connect();
+	SPI_execute_with_args("SELECT * FROM qdrant_admin.steps_to_embed($1, $2, $3, $4, $5, $6)", types.size(),
+						  types.data(), values.data(), nullptr, false, 0);
+	MemoryContextSwitchTo(caller);
+	List *steps = NIL;
+	for (uint64 i = 0; i < SPI_processed; i++)
+		steps = lappend(steps, SPI_getvalue(SPI_tuptable->vals[i], SPI_tuptable->tupdesc, 1));
+	SPI_finish();
+	return steps;
+}
+
+void run_embedding_step(const char *statement, bool commits)
+{
+	SPI_connect_ext(commits ? SPI_OPT_NONATOMIC : 0);
+	if (SPI_execute(statement, false, 0) < 0)
+		elog(ERROR, "could not run %s", statement);
+	if (commits)
+		SPI_commit();
+	SPI_finish();
+}
+
+/* As if the client had sent it. The step before it has committed, so the CALL holds no snapshot. The build takes over
+ * the one that is pushed here. */
+void build_concurrently(const char *statement)
+{
+	MemoryContext caller = CurrentMemoryContext;
+	PlannedStmt *plan = makeNode(PlannedStmt);
+	plan->commandType = CMD_UTILITY;
+	plan->utilityStmt = linitial_node(RawStmt, pg_parse_query(statement))->stmt;
+	PushActiveSnapshot(GetTransactionSnapshot());
+	ProcessUtility(plan, statement, false, PROCESS_UTILITY_TOPLEVEL, nullptr, nullptr, None_Receiver, nullptr);
+	if (ActiveSnapshotSet())
+		PopActiveSnapshot();
+	CommitTransactionCommand();
+	StartTransactionCommand();
+	MemoryContextSwitchTo(caller);
+}
+
+} /* namespace */
+
+VECEXT_FUNCTION(vecext_fdw_embed_column)
+{
+	const bool commits = may_commit_freely(fcinfo);
+	const List *steps = steps_to_embed(fcinfo, commits);
+	for (int i = 0; i < list_length(steps); i++) {
+		const auto *step = static_cast<const char *>(list_nth(steps, i));
+		if (std::string_view(step).starts_with("CREATE INDEX CONCURRENTLY"))
+			build_concurrently(step);
+		else
+			run_embedding_step(step, commits);
+	}
+	PG_RETURN_VOID();
+}
+
+} /* namespace vecext::foreign */
