@@ -52,12 +52,28 @@ public:
 	const uint64_t number = model::random_commit_number();
 
 private:
+	/* False if the transaction should end. Between its requests, a COMMIT checks its reads through other connections.
+	 * Those queue behind DDL that waits for this transaction, and PostgreSQL cannot see that deadlock. vecextd's own
+	 * changes give way before the first look. */
+	bool await_work(std::unique_lock<std::mutex> &lock, RowTransaction &transaction)
+	{
+		constexpr std::chrono::seconds kBetweenLooks{2}, kLongestPause{30};
+		const auto until = std::chrono::steady_clock::now() + kLongestPause;
+		while (!changed_.wait_for(lock, kBetweenLooks, [this] { return work_ || is_ending_; })) {
+			lock.unlock();
+			const bool gives_up = std::chrono::steady_clock::now() >= until || transaction.holds_up_table();
+			lock.lock();
+			if (gives_up)
+				return false;
+		}
+		return !is_ending_;
+	}
+
 	/* Returns why it has ended. If it threw, the pool could begin again without the earlier work. */
 	std::exception_ptr work_until_end(RowTransaction &transaction)
 	{
-		constexpr std::chrono::seconds kLongestPause{30};
 		std::unique_lock lock(mutex_);
-		while (changed_.wait_for(lock, kLongestPause, [this] { return work_ || is_ending_; }) && !is_ending_) {
+		while (await_work(lock, transaction)) {
 			const Work &work = *work_;
 			lock.unlock();
 			try {

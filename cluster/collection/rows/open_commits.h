@@ -2,7 +2,8 @@
  * open_commits.h: on a single node, the transactions of COMMITs that take several requests.
  *
  * Each has a thread that holds its pooled connection and runs the requests' work. The transaction is rolled back if
- * some work fails, or if no request comes for 30 seconds. At most half of the pool is used so.
+ * some work fails, if no request comes for 30 seconds, or if it is idle while others queue behind DDL that waits for
+ * it. At most half of the pool is used so.
  * All calls may come from any thread.
  */
 #pragma once

@@ -22,6 +22,10 @@ constexpr char kCountedRows[] = R"(WITH changed AS ({}, t.id)
 INSERT INTO qdrant_storage.sql_writes SELECT {}, {}, coalesce(sum(added), 0) FROM changed
 RETURNING added::bigint, (SELECT unnest({}) EXCEPT SELECT id FROM changed LIMIT 1))";
 
+constexpr char kQueueBehindUs[] = R"(
+WITH waiting AS (SELECT pid, pg_blocking_pids(pid) AS blockers FROM pg_locks WHERE locktype = 'relation' AND NOT granted)
+SELECT FROM waiting first, waiting behind WHERE pg_backend_pid() = ANY (first.blockers) AND first.pid = ANY (behind.blockers))";
+
 constexpr int kSerialTurnLock = 4243; /* the first key of an advisory lock; the second is the collection */
 
 constexpr char kSerialRead[] = "vecext_serial_read(regclass)";
@@ -85,6 +89,15 @@ int64_t RowTransaction::write(const State &state, const shard::UpdatePart &part)
 	if (!result.is_null(0, 1))
 		throw model::changed_since_read(postgres::read_point_id(result.bytes(0, 1)), rows::Write::kInsertNew);
 	return result.integer(0, 0);
+}
+
+bool RowTransaction::holds_up_table() noexcept
+{
+	try {
+		return connection_.command(kQueueBehindUs).rows() > 0;
+	} catch (const std::exception &) {
+		return true;
+	}
 }
 
 /* The pool would repeat the transaction after a ConnectionLost. */

@@ -38,6 +38,9 @@ public:
 	 * shard has gained. */
 	int64_t write(const State &state, const shard::UpdatePart &part);
 
+	/* Whether a statement waits for one of its tables, and another one waits behind that. True after a failure. */
+	bool holds_up_table() noexcept;
+
 	/* Its error has kPartlyWritten if the outcome is unknown. */
 	[[nodiscard]] Sequels commit();
 

@@ -654,7 +654,8 @@ def test_a_clone_of_a_cluster_is_another_deployment(cluster):
     original.stop()
 
 
-def test_no_commit_holds_points_while_it_waits_behind_ddl(servers, pair):
+def test_a_commit_and_ddl_do_not_wait_for_each_other(servers, pair):
+    """Only the end of the reservation, after 30 seconds, would part them."""
     sql, stop = pair[0], threading.Event()
     tables = "SELECT 'qdrant_storage.c' || number || '_s0' FROM qdrant_storage.collections WHERE name = 'west'"
     other = Session(servers[0])
@@ -667,8 +668,13 @@ def test_no_commit_holds_points_while_it_waits_behind_ddl(servers, pair):
     with ThreadPoolExecutor() as pool, contextlib.ExitStack() as ending:
         ending.callback(stop.set)
         locker = pool.submit(lock_often)
-        for _ in range(40):
-            sql(f"BEGIN ISOLATION LEVEL REPEATABLE READ; {ADD.format('banks.west', '0, 1, 2, 3')}; COMMIT")
+        for level in LEVELS[1:]:
+            with contextlib.suppress(psycopg.errors.SerializationFailure):
+                for _ in range(15):
+                    began = time.monotonic()
+                    sql(f"BEGIN ISOLATION LEVEL {level}; {ADD.format('banks.west', '0, 1, 2, 3')}; COMMIT")
+            assert time.monotonic() - began < 29, level
+            sql("ROLLBACK")
     locker.result()
 
 
