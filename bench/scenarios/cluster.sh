@@ -57,6 +57,16 @@ scenario_attached() {
 	measure_nodes attached.py
 }
 
+## embedded-columns  a table beside its model alone, the delay of a vector, and the CPU time of other updates
+scenario_embedded_columns() {
+	local service
+	install_requirements bench/cluster
+	service=$(bash -c 'for part in tap installers llama; do . "test/harness/$part.sh"; done; tap_finished=yes
+		llama_with_minilm >&2 && declare -p LLAMA_SERVER LLAMA_MODEL' llama) || fail "llama.cpp or its model cannot be installed"
+	eval "$service"
+	measure_nodes embedded_columns.py
+}
+
 ## replicas          three peers beside one node: searches, upserts, delays after faults, catching up (root)
 scenario_replicas() { measure_nodes replicas.py; }
 
@@ -91,7 +101,7 @@ scenario_dashboard() {
 
 measure_nodes() { # SCRIPT ARGUMENT...
 	build_vecextd
-	PYTHONPATH=test/e2e/cluster:test/e2e/python:test/e2e/dashboard python "bench/cluster/$1" "${@:2}"
+	PYTHONPATH=test/e2e/cluster:test/e2e/python:test/e2e/dashboard:test/e2e/cluster_sql:test/e2e/embedded python "bench/cluster/$1" "${@:2}"
 }
 
 ## whole-requests    the servers' CPU time for loads, searches and large answers; 30,000 real embeddings with texts

@@ -18,7 +18,8 @@ namespace {
  * to one row at a time. */
 constexpr char kReadStaleRows[] = R"sql(
 SELECT key::text, hashtextextended(input, 0), CASE WHEN octet_length(input) <= {most} THEN input END FROM (
-	SELECT {key} AS key, {input} AS input FROM {rows} WHERE {stale} AND {after} AND NOT EXISTS (
+	SELECT {key} AS key, {input} AS input FROM {rows} WHERE {stale} AND {after}
+		AND EXISTS (SELECT FROM qdrant_storage.embedded_columns e WHERE e.number = {number}) AND NOT EXISTS (
 		SELECT FROM qdrant_storage.refused_embeddings g WHERE g.embedding = {number} AND g.key = {key}
 			AND g.retry_at > now() AND g.input = hashtextextended({input}, 0) OFFSET 0)
 	ORDER BY {order} LIMIT {limit} FOR NO KEY UPDATE OF t SKIP LOCKED) found)sql";
@@ -27,7 +28,7 @@ constexpr char kWriteVectors[] = R"sql(
 WITH locked AS MATERIALIZED (
 	SELECT g.* FROM (SELECT key::text[], hash, value::{type}, place
 		FROM unnest({keys}, {hashes}, {vectors}) WITH ORDINALITY given (key, hash, value, place)) g JOIN {rows} ON {matches}
-	WHERE CASE WHEN EXISTS (SELECT FROM qdrant_storage.embedded_columns WHERE number = {number})
+	WHERE CASE WHEN EXISTS (SELECT FROM qdrant_storage.embedded_columns e WHERE e.number = {number})
 		THEN hashtextextended({input}, 0) = g.hash END
 	FOR NO KEY UPDATE OF t SKIP LOCKED),
 written AS (UPDATE {rows} SET {assign} FROM locked g WHERE {matches})

@@ -1,7 +1,8 @@
 /*
  * stale_rows.h: reads and writes the rows of users' tables whose vectors are stale. For many threads.
  *
- * It uses the role qdrant_embedder, and never waits for a row. All functions throw model::Error.
+ * It uses the role qdrant_embedder, and never waits for a row. A column that is no longer embedded has no rows.
+ * All functions throw model::Error.
  */
 #pragma once
 

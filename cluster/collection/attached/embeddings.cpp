@@ -165,7 +165,7 @@ BEGIN
 	stale := format('%s.vecext_embedding_is_stale(t.%I, %L::pg_catalog.text, t.%I, %s)', target.home, stamp, e.model, e.column_name, sources);
 	input := format('%s.vecext_embedding_input(%s) COLLATE "C"', target.home, sources);
 	refusals := format('FROM g JOIN %s ON %s WHERE CASE WHEN %s THEN g.input = hashtextextended(%s, 0) END', rows, sql ->> 'matches', stale, input);
-	sql := sql || jsonb_build_object('rows', rows, 'stale', stale, 'input', input, 'type', target.type, 'refused', refusals,
+	sql := sql || jsonb_build_object('home', target.home, 'rows', rows, 'stale', stale, 'input', input, 'type', target.type, 'refused', refusals,
 		'count', format('SELECT (SELECT count(*) FROM %s WHERE %s) - count(*), count(*) %s', rows, stale, refusals),
 		'assign', format('%I = g.value, %I = %s.vecext_embedding_stamp(%L::text, g.value, %s)', e.column_name, stamp, target.home, e.model, sources),
 		'accept', format('UPDATE %s SET %I = %s.vecext_embedding_stamp(%L::pg_catalog.text, t.%I, %s) WHERE t.%2$I IS NULL AND t.%5$I IS NOT NULL',
@@ -237,9 +237,9 @@ BEGIN
 		RETURN NEXT format('ALTER TABLE %s ADD %I bigint; COMMENT ON COLUMN %1$s.%2$I IS %L', relation, c.stamp,
 			format('vecext stamp of %I', e.column_name));
 	END IF;
-	IF NOT has_schema_privilege('qdrant_embedder', e.schema_name, 'USAGE') THEN
-		RETURN NEXT format('GRANT USAGE ON SCHEMA %I TO qdrant_embedder', e.schema_name);
-	END IF;
+	RETURN QUERY SELECT DISTINCT format('GRANT USAGE ON SCHEMA %s TO qdrant_embedder', used)
+	FROM unnest(ARRAY[quote_ident(e.schema_name), c.sql ->> 'home']) used
+	WHERE NOT has_schema_privilege('qdrant_embedder', used::regnamespace, 'USAGE');
 	RETURN NEXT format('GRANT SELECT (%s, %s, %I, %I), UPDATE (%3$I, %4$I) ON %s TO qdrant_embedder', c.sql ->> 'names',
 		(SELECT string_agg(quote_ident(s), ', ') FROM unnest(source) s), e.column_name, c.stamp, relation);
 	IF keep_existing THEN

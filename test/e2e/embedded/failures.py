@@ -77,12 +77,13 @@ def test_an_outage_blames_no_row_and_stops_no_other_model(sql, service, code):
 
 def test_a_broken_service_gets_ever_fewer_calls(node, sql, service):
     node.restart()
+    service.take_calls()
     sql, began = Session(node), time.monotonic()
     for table in ("notes", "more"):
         create(sql, table, TEXTS, model="down")
-    wait_until(lambda: len(service.calls) >= 4, "three pauses")
+    wait_until(lambda: len(service.calls) >= 5, "two pauses")
     assert time.monotonic() - began > 1.5
-    same([call.body["input"] for call in service.calls[1:4]], [[PROBE]] * 3)
+    assert sum(call.body["input"] != [PROBE] for call in service.calls) <= 2, "each column sends at most one batch"
     wait_for_problem(sql, "more", "503")
     metrics = node.get("/metrics")
     for line in ('embedding_problem{table="public.more",column="embedding"} 1', 'embedding_tokens_total{model="down"} 0'):

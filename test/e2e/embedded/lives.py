@@ -98,9 +98,9 @@ def test_every_vector_matches_its_text_or_its_row_is_refused(node, service, sql)
             writer.result()
         service.mend()
         sql = Session(node)
-        wrong = wrong_texts(sql, "lives")
-        listed = "SELECT body FROM lives JOIN qdrant_admin.refused_embeddings ON key = ARRAY[id::text]"
-        assert set(wrong) <= {body for (body,) in sql(listed)}, f"seed {seed}: {wrong}"
+        wrong_texts(sql, "lives")
+        listed = sql("SELECT body FROM lives JOIN qdrant_admin.refused_embeddings ON key = ARRAY[id::text]")
+        same(set(wrong_texts(sql, "lives")) - {body for (body,) in listed}, set(), f"seed {seed}: rows that are not listed")
         embed(sql, "lives")  # it forgets the rows that a flaky service has refused
         hopeless = sorted(body for (body,) in sql("SELECT body FROM lives WHERE body ~ '^(bad|crash)'"))
         same(wrong_texts(sql, "lives"), hopeless, f"seed {seed}")

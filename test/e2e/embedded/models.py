@@ -5,7 +5,7 @@ import random
 import re
 
 from mock_server import MockServer
-from peers import REPO
+from peers import PATIENCE, REPO
 from tap import same
 
 DIMENSIONS = 384
@@ -69,7 +69,7 @@ def status(sql, table):
 
 def wrong_texts(sql, table, text="body"):
     """Waits for the embeddings. Returns the texts whose rows have another vector than the model's."""
-    sql(f"CALL qdrant_admin.wait_for_embeddings('{table}', patience => '5 minutes')")
+    sql(f"CALL qdrant_admin.wait_for_embeddings('{table}', patience => '{PATIENCE} s')")
     rows = sql(f"SELECT {text}, embedding::real[] FROM {table}")
     return sorted(text or "" for text, vector in rows if vector != (vector_of(text) if text else None))
 
