@@ -1,4 +1,4 @@
-"""The scenario `embedded-columns` of bench/run: what it costs to keep vectors in step with texts.
+"""The scenario `embedding` of bench/run: what it costs to keep vectors in step with texts.
 
 N is the number of rows that llama.cpp embeds with all-MiniLM-L6-v2, in one thread. The other parts use a model that
 answers at once. The sides take turns, and the median turn counts.
@@ -23,7 +23,24 @@ ROWS = int(os.environ.get("N") or 500)
 BATCH = 31  # the default of 32 includes the probe
 UPDATED_ROWS = 5000
 TURNS = 3
-WORDS = "the a cat door green market rocket bread river song winter table light people city water".split()
+WORDS = [
+    "the",
+    "a",
+    "cat",
+    "door",
+    "green",
+    "market",
+    "rocket",
+    "bread",
+    "river",
+    "song",
+    "winter",
+    "table",
+    "light",
+    "people",
+    "city",
+    "water",
+]
 
 
 def texts(count: int) -> list[str]:

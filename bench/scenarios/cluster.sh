@@ -57,8 +57,8 @@ scenario_attached() {
 	measure_nodes attached.py
 }
 
-## embedded-columns  a table beside its model alone, the delay of a vector, and the CPU time of other updates
-scenario_embedded_columns() {
+## embedding         an embedded table beside its model alone, the delay of a vector, and the CPU time of other updates
+scenario_embedding() {
 	local service
 	install_requirements bench/cluster
 	service=$(bash -c 'for part in tap installers llama; do . "test/harness/$part.sh"; done; tap_finished=yes

@@ -82,7 +82,10 @@ def test_present_vectors_can_be_kept(sql, service):
     require_current(sql, "notes")
     same(service.take_texts(), ["new"])
     sql("CALL qdrant_admin.stop_embedding('notes', 'embedding'); UPDATE notes SET body = 'later' WHERE id = 2")
-    same(sql("SELECT count(embedding), has_any_column_privilege('qdrant_embedder', 'notes', 'SELECT') FROM notes"), [(2, False)])
+    same(
+        sql("SELECT count(embedding), has_any_column_privilege('qdrant_embedder', 'notes', 'SELECT') FROM notes"),
+        [(2, False)],
+    )
     same(sql.one("SELECT to_regclass('notes_id_idx')"), None)
     embed(sql, "notes")
     require_current(sql, "notes")
@@ -187,7 +190,11 @@ def test_only_chosen_roles_can_spend_money(node, sql):
     sql(f"""CREATE ROLE app LOGIN; CREATE TABLE owned (id int PRIMARY KEY, body text, price int, embedding {VECTOR});
         ALTER TABLE owned OWNER TO app; GRANT CREATE ON SCHEMA public TO app; INSERT INTO owned VALUES (1, 'a')""")
     app, call = Session(node, user="app"), "CALL qdrant_admin.embed_column('{}', 'embedding', 'minilm', '{{body}}')"
-    for statement in ("SELECT vecext_embed('minilm', 'a')", call.format("owned"), "TABLE qdrant_admin.embedded_columns"):
+    for statement in (
+        "SELECT vecext_embed('minilm', 'a')",
+        call.format("owned"),
+        "TABLE qdrant_admin.embedded_columns",
+    ):
         app.refuses("42501", statement)
     functions = ("embed_column", "stop_embedding", "describe_embeddings", "refusals_of")
     sql(f"""GRANT USAGE ON SCHEMA qdrant_storage TO app;
@@ -196,16 +203,25 @@ def test_only_chosen_roles_can_spend_money(node, sql):
     app.refuses("42501", "CALL qdrant_admin.stop_embedding('notes', 'embedding')", "owner")
     app(call.format("owned"))
     require_current(app, "owned")
-    same((status(app, "public.notes"), app.one("SELECT vector_dims(vecext_embed('minilm', 'a'))")), ((None,) * 3, DIMENSIONS))
+    same(
+        (status(app, "public.notes"), app.one("SELECT vector_dims(vecext_embed('minilm', 'a'))")),
+        ((None,) * 3, DIMENSIONS),
+    )
     embedder = Session(node, user="qdrant_embedder")
-    for statement in ("SELECT price FROM owned", "UPDATE owned SET body = ''", "DELETE FROM qdrant_storage.refused_embeddings"):
+    for statement in (
+        "SELECT price FROM owned",
+        "UPDATE owned SET body = ''",
+        "DELETE FROM qdrant_storage.refused_embeddings",
+    ):
         embedder.refuses("42501", statement)
 
 
 def restore(dump_arguments, target):
     programs = os.environ["STAGE_BIN"]
     dump = subprocess.run([f"{programs}/pg_dump", *dump_arguments], check=True, capture_output=True).stdout
-    subprocess.run([f"{programs}/psql", "-qX", "-v", "ON_ERROR_STOP=1", target], input=dump, check=True, capture_output=True)
+    subprocess.run(
+        [f"{programs}/psql", "-qX", "-v", "ON_ERROR_STOP=1", target], input=dump, check=True, capture_output=True
+    )
 
 
 def test_a_dump_of_the_table_needs_only_the_extension(node, sql):
@@ -228,7 +244,9 @@ def test_an_ordinary_role_embeds_behind_a_pooler_and_after_a_restore(cluster, se
         node = cluster.single(service.settings() | {"postgres.url": database.url}).start()
         running.callback(node.kill)
         sql = Session(node, host=str(database.primary.socket), port=5432)
-        sql(f'SET search_path = public, "Odd one"; CREATE TABLE notes (id int PRIMARY KEY, body text, embedding {VECTOR})')
+        sql(
+            f'SET search_path = public, "Odd one"; CREATE TABLE notes (id int PRIMARY KEY, body text, embedding {VECTOR})'
+        )
         sql.refuses("42501", "CALL qdrant_admin.embed_column('notes', 'embedding', 'minilm', '{body}')", "CREATE ROLE")
         database.primary.sql("CREATE ROLE qdrant_embedder LOGIN BYPASSRLS")
         create(sql, "notes", TEXTS)

@@ -86,7 +86,10 @@ def test_a_broken_service_gets_ever_fewer_calls(node, sql, service):
     assert sum(call.body["input"] != [PROBE] for call in service.calls) <= 2, "each column sends at most one batch"
     wait_for_problem(sql, "more", "503")
     metrics = node.get("/metrics")
-    for line in ('embedding_problem{table="public.more",column="embedding"} 1', 'embedding_tokens_total{model="down"} 0'):
+    for line in (
+        'embedding_problem{table="public.more",column="embedding"} 1',
+        'embedding_tokens_total{model="down"} 0',
+    ):
         assert line in metrics, line
 
 
@@ -171,7 +174,11 @@ def test_a_migration_that_breaks_the_column_is_reported_and_mended(sql, service)
     require_current(sql, "notes")
     service.take_calls()
     for breaking, words, mending in (
-        ("DROP INDEX notes_id_idx", "lost its index", "CALL qdrant_admin.embed_column('notes', 'embedding', 'minilm', '{body}')"),
+        (
+            "DROP INDEX notes_id_idx",
+            "lost its index",
+            "CALL qdrant_admin.embed_column('notes', 'embedding', 'minilm', '{body}')",
+        ),
         ("ALTER TABLE notes RENAME body TO b", '"body"', "ALTER TABLE notes RENAME b TO body"),
         ("ALTER TABLE notes RENAME TO moved", "does not exist", None),
     ):

@@ -37,7 +37,13 @@ def save_twice(sql, draw, row):
     for loaded in sql(f"SELECT {columns} FROM lives WHERE id = %s", row):
         for views in (1, 2):
             marks = ", ".join(["%s"] * len(loaded))
-            sql(f"UPDATE lives SET (body, views, {columns}) = (%s, %s, {marks}) WHERE id = %s", text, views, *loaded, row)
+            sql(
+                f"UPDATE lives SET (body, views, {columns}) = (%s, %s, {marks}) WHERE id = %s",
+                text,
+                views,
+                *loaded,
+                row,
+            )
 
 
 def write_as_subscriber(sql, draw, row):
@@ -100,7 +106,11 @@ def test_every_vector_matches_its_text_or_its_row_is_refused(node, service, sql)
         sql = Session(node)
         wrong_texts(sql, "lives")
         listed = sql("SELECT body FROM lives JOIN qdrant_admin.refused_embeddings ON key = ARRAY[id::text]")
-        same(set(wrong_texts(sql, "lives")) - {body for (body,) in listed}, set(), f"seed {seed}: rows that are not listed")
+        same(
+            set(wrong_texts(sql, "lives")) - {body for (body,) in listed},
+            set(),
+            f"seed {seed}: rows that are not listed",
+        )
         embed(sql, "lives")  # it forgets the rows that a flaky service has refused
         hopeless = sorted(body for (body,) in sql("SELECT body FROM lives WHERE body ~ '^(bad|crash)'"))
         same(wrong_texts(sql, "lives"), hopeless, f"seed {seed}")
