@@ -151,7 +151,15 @@ const WriteTarget *find_or_add_target(Oid table, Oid user, const RemoteTable &re
 	const WriteForm kept = {form.kind, bytes_of(bytea_of(form.columns)), bytes_of(bytea_of(form.key_column)),
 							form.replaces};
 	auto *target = static_cast<WriteTarget *>(palloc(sizeof(WriteTarget)));
-	*target = {table, user, make_remote(), kept, head_of_writes(kept), collection, number, collection->number};
+	*target = {table,
+			   user,
+			   make_remote(),
+			   kept,
+			   head_of_writes(kept),
+			   collection,
+			   number,
+			   collection->number,
+			   GetCurrentSubTransactionId()};
 	pending.targets.push_back(target);
 	MemoryContextSwitchTo(before);
 	return target;
@@ -406,6 +414,8 @@ void discard_pending_rows(SubTransactionId from)
 		if (change.previous == kNoChange)
 			hash_search(target_of(change)->collection->points, &change.point->name, HASH_REMOVE, nullptr);
 	}
+	while (!pending.targets.empty() && pending.targets.back()->subtransaction >= from)
+		pending.targets.pop_back();
 	for (const WriteTarget *target : pending.targets)
 		if (target->collection->first_place >= end)
 			target->collection->first_place = -1;

@@ -34,6 +34,7 @@ struct WriteTarget {
 	std::string_view head; /* of a message */
 	WrittenCollection *collection;
 	uint32 number, collection_number; /* in the order of their first use */
+	SubTransactionId subtransaction;  /* of that use; its rollback forgets the target */
 };
 
 const WriteTarget *write_target(Oid table, Oid user, const WriteForm &form);

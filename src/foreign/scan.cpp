@@ -352,7 +352,13 @@ private:
 		MemoryContextSwitchTo(before);
 	}
 
-	bool next_row(RemoteRow *row) { return own_ ? own_->next(*read_, row) : read_->next(row); }
+	bool next_row(RemoteRow *row)
+	{
+		const bool has_row = own_ ? own_->next(*read_, row) : read_->next(row);
+		if (serial_)
+			note_serial_read(serial_);
+		return has_row;
+	}
 
 	TupleTableSlot *store(const RemoteRow &row, TupleTableSlot *slot) const
 	{

@@ -53,12 +53,6 @@ struct SerialReads {
 	int scans;
 } serial;
 
-void list_as_read(SerialTable *table)
-{
-	if (!std::exchange(table->is_listed, true))
-		table->next_read = std::exchange(serial.read, table);
-}
-
 /* Replicas may return their groups in different orders. */
 uint64 digest_of_answer(std::string_view answer, int fields)
 {
@@ -122,6 +116,12 @@ SerialTable *serial_table(Oid table, Oid user, std::string_view key_column)
 	return serial.tables;
 }
 
+void note_serial_read(SerialTable *table)
+{
+	if (!std::exchange(table->is_listed, true))
+		table->next_read = std::exchange(serial.read, table);
+}
+
 void note_answer(SerialTable *table, const Request &request, int fields, std::string_view answer)
 {
 	const Message sent;
@@ -129,13 +129,12 @@ void note_answer(SerialTable *table, const Request &request, int fields, std::st
 	sent.append(request.body);
 	const LoggedRead head = {table, digest_of_answer(answer, fields), fields, sent.text->len};
 	serial.log.append({reinterpret_cast<const char *>(&head), sizeof(head)}, sent.bytes());
-	list_as_read(table);
+	note_serial_read(table);
 }
 
 void note_found(SerialTable *table, const StoredVersion &seen)
 {
 	table->found.push_back(seen);
-	list_as_read(table);
 }
 
 void count_serial_scan()

@@ -24,6 +24,9 @@ SerialTable *serial_table(Oid table, Oid user, std::string_view key_column);
 /* Each row of the answer has so many fields. */
 void note_answer(SerialTable *table, const Request &request, int fields, std::string_view answer);
 
+/* After any read that has succeeded, even a search without rows. */
+void note_serial_read(SerialTable *table);
+
 /* For a point that a search has returned. */
 void note_found(SerialTable *table, const StoredVersion &seen);
 

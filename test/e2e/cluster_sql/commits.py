@@ -628,7 +628,7 @@ def test_a_clone_of_a_cluster_is_another_deployment(cluster):
     clone.start()  # it would refuse to start if it could reach its original
     sql = Session(original.start())
     import_from(sql, "staging", clone, "secret", "cloned")
-    sql("CREATE FOREIGN TABLE staging.gone (id point_id) SERVER staging")
+    sql("CREATE FOREIGN TABLE staging.gone (id point_id, version bigint) SERVER staging")
     for turn, level in enumerate(LEVELS, 1):
         sql(f"BEGIN ISOLATION LEVEL {level}; {ADD.format('qdrant.cloned', 1)}; DELETE FROM staging.cloned")
         sql("INSERT INTO staging.cloned (id, payload) SELECT id, payload FROM qdrant.cloned; COMMIT")
@@ -648,8 +648,9 @@ def test_a_clone_of_a_cluster_is_another_deployment(cluster):
     same(sql("SELECT payload FROM staging.cloned"), sql("SELECT payload FROM qdrant.cloned"))
 
     clone.stop()
-    for level, read in itertools.product(LEVELS, ("id = 1", "true")):
-        failing = f"DO 'BEGIN PERFORM FROM staging.gone WHERE {read}; EXCEPTION WHEN others THEN END'"
+    uses = ("PERFORM FROM staging.gone WHERE id = 1", "PERFORM FROM staging.gone", "DELETE FROM staging.gone")
+    for level, use in itertools.product(LEVELS, uses):
+        failing = f"DO 'BEGIN {use}; EXCEPTION WHEN others THEN END'"
         sql(f"BEGIN ISOLATION LEVEL {level}; {failing}; {ADD.format('qdrant.cloned', 1)}; COMMIT")
     original.stop()
 
@@ -722,6 +723,16 @@ def test_a_serializable_search_hides_no_skew(pair):
     viewer(f"{begin}; TABLE qdrant.west")
     searcher(f"{begin}; {search}; {ADD.format('banks.west', 1)}; COMMIT")
     viewer.refuses("40001", f"{ADD.format('qdrant.east', 1)}; COMMIT")
+
+
+def test_a_search_without_rows_is_a_read_for_a_nodes_views(node):
+    viewer, searcher, begin = Session(node), Session(node), "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    for name in ("left", "right"):
+        viewer.create(name)
+    viewer("""IMPORT FOREIGN SCHEMA qdrant LIMIT TO ("left", "right") FROM SERVER vecextd INTO public""")
+    viewer(f"{begin}; TABLE qdrant.right")
+    searcher(f"{begin}; SELECT FROM public.left {NEAREST}; INSERT INTO public.right (id) VALUES (1); COMMIT")
+    viewer.refuses("40001", "INSERT INTO qdrant.left (id, vector) VALUES (1, '[1,0,0,0]'); COMMIT")
 
 
 def test_a_commit_does_not_wait_for_its_own_lock_through_a_view(pair):
