@@ -18,11 +18,13 @@ constexpr std::chrono::milliseconds kPollPeriod{500};
 /* A lap passes over refused rows, and over dead ones that an old snapshot keeps. Such looks get a tenth of the time. */
 constexpr int kPausePerLook = 10;
 
-/* Of data, constraints, limits, and what triggers raise. */
+/* A trigger can raise anything. So all errors count, but those of connections, transactions, privileges, names and
+ * resources. */
 bool is_fault_of_row(const model::Error &error)
 {
-	constexpr std::array<std::string_view, 6> kClasses = {"22", "23", "27", "44", "54", "P0"};
-	return std::ranges::count(kClasses, std::string_view(error.sqlstate()).substr(0, 2)) > 0;
+	constexpr std::array<std::string_view, 12> kOthers = {"",   "08", "0A", "25", "28", "3F",
+														  "40", "42", "53", "55", "57", "58"};
+	return std::ranges::count(kOthers, std::string_view(error.sqlstate()).substr(0, 2)) == 0;
 }
 
 } /* namespace */

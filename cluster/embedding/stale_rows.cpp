@@ -24,20 +24,20 @@ SELECT key::text, hashtextextended(input, 0), CASE WHEN octet_length(input) <= {
 			AND g.retry_at > now() AND g.input = hashtextextended({input}, 0) OFFSET 0)
 	ORDER BY {order} LIMIT {limit} FOR NO KEY UPDATE OF t SKIP LOCKED) found)sql";
 
-constexpr char kWriteVectors[] = R"sql(
-WITH locked AS MATERIALIZED (
-	SELECT g.* FROM (SELECT key::text[], hash, value::{type}, place
-		FROM unnest({keys}, {hashes}, {vectors}) WITH ORDINALITY given (key, hash, value, place)) g JOIN {rows} ON {matches}
-	WHERE CASE WHEN EXISTS (SELECT FROM qdrant_storage.embedded_columns e WHERE e.number = {number})
-		THEN hashtextextended({input}, 0) = g.hash END
-	FOR NO KEY UPDATE OF t SKIP LOCKED),
-written AS (UPDATE {rows} SET {assign} FROM locked g WHERE {matches})
-SELECT place FROM locked)sql";
+/* {given} has the rows of a batch as g. CASE keeps the planner from searching the index of stale rows for them. */
+constexpr char kLockUnchangedRows[] = R"sql(
+SELECT g.place FROM {given} JOIN {rows} ON {matches}
+WHERE CASE WHEN EXISTS (SELECT FROM qdrant_storage.embedded_columns e WHERE e.number = {number})
+	THEN hashtextextended({input}, 0) = g.hash END
+FOR NO KEY UPDATE OF t SKIP LOCKED)sql";
 
-constexpr char kStillStale[] = R"sql(
-SELECT place, hashtextextended({input}, 0)
-FROM (SELECT key::text[], place FROM unnest({keys}) WITH ORDINALITY given (key, place)) g JOIN {rows} ON {matches}
-WHERE CASE WHEN {stale} THEN true END)sql";
+constexpr char kWriteVectors[] = "UPDATE {rows} SET {assign} FROM {given} WHERE {matches}";
+
+constexpr char kStillStale[] = "SELECT g.place, hashtextextended({input}, 0) FROM {given} JOIN {rows} ON {matches} "
+							   "WHERE CASE WHEN {stale} THEN true END";
+
+constexpr char kGivenRows[] = "(SELECT key::text[], hash, value::{}, place"
+							  " FROM unnest({}, {}, {}) WITH ORDINALITY given (key, hash, value, place)) g";
 
 /* The planner takes stale rows for few, but at first they are all. A policy that hides rows gives an error instead of
  * an empty list. Keys are stored as texts, so their form must not vary. */
@@ -52,43 +52,29 @@ postgres::Connection::Settings embedder_settings()
 			{"application_name", "vecextd embeddings"}};
 }
 
-std::string add_keys(postgres::Parameters &parameters, std::span<const StaleRow> rows)
+enum class Vectors : uint8_t { kLeftOut, kSent };
+
+postgres::Statement statement_on_rows(const char *pattern, const EmbeddedColumn &column, std::span<const StaleRow> rows,
+									  const postgres::TypeOids &types, Vectors with = Vectors::kLeftOut)
 {
 	constexpr uint32_t kOidOfText = 25;
-	std::vector<std::optional<std::string_view>> keys(rows.size());
-	std::ranges::transform(rows, keys.begin(), [](const StaleRow &row) { return std::string_view(row.key); });
-	return parameters.add_array(keys, "text", kOidOfText);
-}
-
-postgres::Statement write_statement(const EmbeddedColumn &column, std::span<const StaleRow> rows,
-									const postgres::TypeOids &types)
-{
+	std::vector<std::optional<std::string_view>> keys;
 	std::vector<int64_t> hashes;
 	std::vector<std::span<const float>> vectors;
 	for (const StaleRow &row : rows) {
+		keys.emplace_back(row.key);
 		hashes.push_back(row.hash);
-		vectors.emplace_back(row.vector);
+		vectors.push_back(with == Vectors::kSent ? std::span(row.vector) : std::span<const float>());
 	}
 	postgres::Parameters parameters(types);
-	const std::string keys = add_keys(parameters, rows), of_hashes = parameters.add_integers(hashes);
-	const std::string of_vectors = parameters.add_vectors(vectors);
+	const std::string of_keys = parameters.add_array(keys, "text", kOidOfText);
+	const std::string of_hashes = parameters.add_integers(hashes), of_vectors = parameters.add_vectors(vectors);
 	const auto &sql = column.sql;
+	const std::string given = fmt::format(kGivenRows, sql.type, of_keys, of_hashes, of_vectors);
 	return {std::move(parameters),
-			fmt::format(fmt::runtime(kWriteVectors), fmt::arg("keys", keys), fmt::arg("hashes", of_hashes),
-						fmt::arg("vectors", of_vectors), fmt::arg("type", sql.type), fmt::arg("rows", sql.rows),
+			fmt::format(fmt::runtime(pattern), fmt::arg("given", given), fmt::arg("rows", sql.rows),
 						fmt::arg("matches", sql.matches), fmt::arg("number", column.number),
-						fmt::arg("input", sql.input), fmt::arg("assign", sql.assign))};
-}
-
-postgres::Statement still_stale_statement(const EmbeddedColumn &column, std::span<const StaleRow> rows,
-										  const postgres::TypeOids &types)
-{
-	postgres::Parameters parameters(types);
-	const std::string keys = add_keys(parameters, rows);
-	const auto &sql = column.sql;
-	return {std::move(parameters),
-			fmt::format(fmt::runtime(kStillStale), fmt::arg("keys", keys), fmt::arg("rows", sql.rows),
-						fmt::arg("matches", sql.matches), fmt::arg("input", sql.input), fmt::arg("stale", sql.stale))};
+						fmt::arg("input", sql.input), fmt::arg("assign", sql.assign), fmt::arg("stale", sql.stale))};
 }
 
 } /* namespace */
@@ -124,29 +110,35 @@ std::vector<RowText> StaleRows::write(const EmbeddedColumn &column, std::span<co
 	return pool_->run(model::kNoDeadline, [&](postgres::Connection &connection) {
 		const postgres::RollbackGuard guard(connection);
 		connection.command(postgres::kBeginBlock + std::string("SET CONSTRAINTS ALL IMMEDIATE"));
-		const std::array statements{write_statement(column, rows, connection.types()),
-									still_stale_statement(column, rows, connection.types())};
-		std::vector<postgres::Result> earlier;
-		const postgres::Result stale = connection.execute_all(statements, model::kNoDeadline, &earlier);
+		const postgres::Statement lock = statement_on_rows(kLockUnchangedRows, column, rows, connection.types());
+		const postgres::Result places = connection.execute(lock.sql, lock.parameters, model::kNoDeadline);
+		std::vector<StaleRow> locked;
+		locked.reserve(places.rows());
+		for (int row = 0; row < places.rows(); row++)
+			locked.push_back(rows[places.integer(row, 0) - 1]);
+		const std::array statements{
+			statement_on_rows(kWriteVectors, column, locked, connection.types(), Vectors::kSent),
+			statement_on_rows(kStillStale, column, locked, connection.types())};
+		const postgres::Result stale = connection.execute_all(statements, model::kNoDeadline);
 		connection.command("COMMIT");
-		std::vector<bool> was_locked(rows.size() + 1);
-		for (int row = 0; row < earlier.back().rows(); row++)
-			was_locked.at(earlier.back().integer(row, 0)) = true;
 		std::vector<RowText> changed;
+		changed.reserve(stale.rows());
 		for (int row = 0; row < stale.rows(); row++)
-			if (const int64_t place = stale.integer(row, 0); was_locked.at(place))
-				changed.push_back({rows[place - 1].key, stale.integer(row, 1)});
+			changed.push_back({locked.at(stale.integer(row, 0) - 1).key, stale.integer(row, 1)});
 		return changed;
 	});
 }
 
+/* A nested loop would compare each stale row with each refusal. */
 model::RowsToEmbed StaleRows::count(const EmbeddedColumn &column, model::Deadline deadline) const
 {
-	const postgres::Result counts = pool_->execute(
-		deadline,
-		fmt::format("WITH g AS MATERIALIZED (SELECT * FROM qdrant_storage.refused_embeddings WHERE embedding = {}) {}",
-					column.number, column.sql.count),
-		postgres::Parameters({}));
+	const std::array<postgres::Statement, 2> statements = {
+		{{.sql = "SELECT set_config('enable_nestloop', 'off', true)"},
+		 {.sql = fmt::format(
+			  "WITH g AS MATERIALIZED (SELECT * FROM qdrant_storage.refused_embeddings WHERE embedding = {}) {}",
+			  column.number, column.sql.count)}}};
+	const postgres::Result counts = pool_->run(
+		deadline, [&](postgres::Connection &connection) { return connection.execute_all(statements, deadline); });
 	return {static_cast<uint64_t>(counts.integer(0, 0)), static_cast<uint64_t>(counts.integer(0, 1))};
 }
 

@@ -139,21 +139,18 @@ END $$;
 -- embedded columns: docs/reference/embedded-columns.md. As with attached tables, vecextd installs the functions in
 -- qdrant_storage, and the caller needs the privilege to execute those.
 
--- `owned` is a table that the caller must own.
-CREATE FUNCTION require_embeddings(owned regclass DEFAULT NULL) RETURNS void LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+CREATE FUNCTION require_embeddings() RETURNS void LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
 	IF to_regclass('qdrant_storage.embedded_columns') IS NULL THEN
 		RAISE object_not_in_prerequisite_state USING MESSAGE = 'vecextd 0.5.0 or later has not run on this database yet',
 			HINT = 'Start it with --postgres-url.';
-	ELSIF NOT pg_has_role((SELECT relowner FROM pg_class WHERE oid = owned), 'USAGE') THEN
-		RAISE insufficient_privilege USING MESSAGE = format('must be owner of table %s', owned);
 	END IF;
 END $$;
 
 CREATE FUNCTION steps_to_embed(relation regclass, column_name name, model text, source name[], keep_existing boolean,
 	is_concurrent boolean) RETURNS SETOF text LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
-	PERFORM qdrant_admin.require_embeddings(relation);
+	PERFORM qdrant_admin.require_embeddings();
 	RETURN QUERY SELECT qdrant_storage.embed_column(relation, column_name, model, source, keep_existing, is_concurrent);
 END $$;
 
@@ -165,7 +162,7 @@ SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
 	step text;
 BEGIN
-	PERFORM qdrant_admin.require_embeddings(relation);
+	PERFORM qdrant_admin.require_embeddings();
 	FOR step IN SELECT qdrant_storage.stop_embedding(relation, given, column_name) LOOP
 		EXECUTE step;
 	END LOOP;
@@ -177,42 +174,59 @@ BEGIN
 	CALL qdrant_admin.end_embedding(pg_catalog.to_regclass(relation), relation, column_name);
 END $$;
 
--- Rows are counted with the caller's privileges. Without them, the counts are NULL unless one table was asked for.
+-- Keys are compared as texts, so they need the settings of vecextd's sessions. The planner takes stale rows for few.
+CREATE FUNCTION query_table(relation regclass, query text, argument jsonb) RETURNS jsonb
+	AS 'MODULE_PATHNAME', 'vecext_fdw_query_table' LANGUAGE C STABLE STRICT
+	SET search_path = pg_catalog, pg_temp SET row_security = off SET jit = off SET enable_nestloop = off SET timezone = 'UTC'
+	SET datestyle = 'ISO, MDY' SET intervalstyle = iso_8601 SET extra_float_digits = 1 SET bytea_output = hex;
+
+-- `query` reads the column's refusals as g.
+CREATE FUNCTION query_embedding(relation text, number bigint, query text) RETURNS jsonb
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+	RETURN qdrant_admin.query_table(relation::regclass, 'WITH g AS MATERIALIZED (SELECT * FROM jsonb_to_recordset($1)'
+		' AS (key text[], input bigint, reason text, retry_at timestamptz)) ' || query,
+		(SELECT coalesce(jsonb_agg(r), '[]') FROM qdrant_storage.refusals_of(number) r));
+END $$;
+
+-- A table that cannot be counted hides no other one. Its error is raised only if it was asked for.
 CREATE FUNCTION embedded_columns(wanted regclass DEFAULT NULL) RETURNS TABLE (relation text, column_name name, model text,
 	source name[], waiting bigint, refused bigint, problem text, is_broken boolean)
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET row_security = off SET jit = off AS $$
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
 	e record;
+	counts jsonb;
 BEGIN
 	PERFORM qdrant_admin.require_embeddings();
 	FOR e IN SELECT * FROM qdrant_storage.describe_embeddings() d WHERE wanted IS NULL OR d.relation = wanted::text LOOP
-		SELECT e.relation, e.column_name, e.model, e.source, NULL, NULL, coalesce(e.fault, e.problem), e.fault IS NOT NULL
-		INTO relation, column_name, model, source, waiting, refused, problem, is_broken;
+		counts := NULL;
 		BEGIN
-			IF NOT is_broken THEN
-				EXECUTE format('WITH g AS (SELECT * FROM qdrant_storage.refusals_of(%s)) %s', e.number, e.sql ->> 'count')
-				INTO waiting, refused;
+			IF e.fault IS NULL THEN
+				counts := qdrant_admin.query_embedding(e.relation, e.number, format('SELECT to_jsonb(c.*) FROM (%s) c', e.sql ->> 'count'));
 			END IF;
-		EXCEPTION WHEN insufficient_privilege THEN
+		EXCEPTION WHEN OTHERS THEN
 			IF wanted IS NOT NULL THEN
 				RAISE;
+			ELSIF SQLSTATE <> '42501' THEN
+				RAISE WARNING 'the rows of % cannot be counted: %', e.relation, SQLERRM;
 			END IF;
 		END;
-		RETURN NEXT;
+		RETURN QUERY SELECT e.relation, e.column_name, e.model, e.source, (counts ->> 'waiting')::bigint,
+			(counts ->> 'refused')::bigint, coalesce(e.fault, e.problem), e.fault IS NOT NULL;
 	END LOOP;
 END $$;
 
 CREATE FUNCTION refused_embeddings() RETURNS TABLE (relation text, column_name name, key text[], reason text, retry_at timestamptz)
-LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET row_security = off SET jit = off AS $$
+LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
 	e record;
 BEGIN
 	PERFORM qdrant_admin.require_embeddings();
 	FOR e IN SELECT * FROM qdrant_storage.describe_embeddings() WHERE fault IS NULL LOOP
 		BEGIN
-			RETURN QUERY EXECUTE format('WITH g AS (SELECT * FROM qdrant_storage.refusals_of(%s))'
-				' SELECT $1, $2, g.key, g.reason, g.retry_at %s', e.number, e.sql ->> 'refused') USING e.relation, e.column_name;
-		EXCEPTION WHEN insufficient_privilege THEN
+			RETURN QUERY SELECT e.relation, e.column_name, r.* FROM jsonb_to_recordset(qdrant_admin.query_embedding(e.relation,
+				e.number, 'SELECT jsonb_agg(to_jsonb(g.*)) ' || (e.sql ->> 'refused'))) AS r (key text[], reason text, retry_at timestamptz);
+		EXCEPTION WHEN OTHERS THEN
 			RAISE WARNING 'the refused rows of % are left out: %', e.relation, SQLERRM;
 		END;
 	END LOOP;

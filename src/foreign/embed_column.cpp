@@ -1,16 +1,19 @@
 /*
- * embed_column.cpp: the procedure qdrant_admin.embed_column(), which runs the steps that vecextd's schema lists for it.
+ * embed_column.cpp: the routines for embedded columns that PL/pgSQL cannot have. They run the SQL that vecextd's schema
+ * writes for them.
  *
- * It is in C because no other procedure can build an index concurrently.
+ * embed_column() builds an index concurrently, and query_table() takes the rights of a table's owner.
  */
 #include "pg/compat.h"
 
 extern "C" {
+#include "access/table.h"
 #include "access/xact.h"
 #include "catalog/pg_type.h"
 #include "executor/spi.h"
 #include "tcop/tcopprot.h"
 #include "tcop/utility.h"
+#include "utils/acl.h"
 #include "utils/builtins.h"
 #include "utils/snapmgr.h"
 }
@@ -18,6 +21,7 @@ extern "C" {
 #include <array>
 #include <string_view>
 
+#include "pg/as_owner.h"
 #include "pg/error.h"
 
 namespace vecext::foreign {
@@ -97,6 +101,30 @@ VECEXT_FUNCTION(vecext_fdw_embed_column)
 			run_embedding_step(step, commits);
 	}
 	PG_RETURN_VOID();
+}
+
+/* query_table(relation, query, argument jsonb) returns the query's one jsonb. A caller who has the owner's privileges
+ * gives up all others for it, so that a superuser's look at the status runs no code as a superuser. */
+VECEXT_FUNCTION(vecext_fdw_query_table)
+{
+	Relation table = table_open(PG_GETARG_OID(0), AccessShareLock);
+	const char *query = TextDatumGetCString(PG_GETARG_DATUM(1));
+	pg::OwnerScope *scope = has_privs_of_role(GetUserId(), table->rd_rel->relowner) ? pg::become_owner(table) : nullptr;
+	Oid type = JSONBOID;
+	Datum argument = PG_GETARG_DATUM(2);
+	SPI_connect();
+	bool is_null = true;
+	if (SPI_execute_with_args(query, 1, &type, &argument, nullptr, true, 1) != SPI_OK_SELECT || SPI_processed != 1 ||
+		SPI_gettypeid(SPI_tuptable->tupdesc, 1) != JSONBOID)
+		ereport(ERROR, (errcode(ERRCODE_DATATYPE_MISMATCH), errmsg("the query must return one value of type jsonb")));
+	const Datum value = SPI_getbinval(SPI_tuptable->vals[0], SPI_tuptable->tupdesc, 1, &is_null);
+	const Datum result = is_null ? 0 : SPI_datumTransfer(value, false, -1);
+	SPI_finish();
+	if (scope)
+		pg::stop_being_owner(scope);
+	table_close(table, AccessShareLock);
+	fcinfo->isnull = is_null;
+	return result;
 }
 
 } /* namespace vecext::foreign */

@@ -52,22 +52,42 @@ void advise_on_missing_name(void *argument)
 			path.setting);
 }
 
+OwnerScope *new_owner_scope()
+{
+	MemoryContext memory = AllocSetContextCreate(CurTransactionContext, "as owner", ALLOCSET_SMALL_SIZES);
+	auto *scope = static_cast<OwnerScope *>(MemoryContextAllocZero(memory, sizeof(OwnerScope)));
+	scope->memory = memory;
+	scope->path = {kCatalogPath, nullptr};
+	return scope;
+}
+
+void switch_to_owner(OwnerScope *scope, Relation table, int security_context)
+{
+	GetUserIdAndSecContext(&scope->user, &scope->security_context);
+	SetUserIdAndSecContext(table->rd_rel->relowner,
+						   scope->security_context | SECURITY_RESTRICTED_OPERATION | security_context);
+	scope->settings_level = NewGUCNestLevel();
+	set_config_option("search_path", scope->path.setting, PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true, 0, false);
+}
+
 } /* namespace */
+
+OwnerScope *become_owner(Relation table)
+{
+	OwnerScope *scope = new_owner_scope();
+	switch_to_owner(scope, table, SECURITY_NOFORCE_RLS);
+	return scope;
+}
 
 OwnerScope *become_owner(Relation table, Relation index)
 {
-	MemoryContext memory = AllocSetContextCreate(CurTransactionContext, "as owner", ALLOCSET_SMALL_SIZES);
-	MemoryContext caller = MemoryContextSwitchTo(memory);
-	auto *scope = static_cast<OwnerScope *>(palloc0(sizeof(OwnerScope)));
-	scope->memory = memory;
+	OwnerScope *scope = new_owner_scope();
+	MemoryContext caller = MemoryContextSwitchTo(scope->memory);
 	const IndexCode code = user_code_of(index);
 	const List *owners = owners_of_code(table, code);
-	scope->path = code.is_empty() ? OwnerPath{kCatalogPath, nullptr} : path_for_owner(index, code, owners);
-
-	GetUserIdAndSecContext(&scope->user, &scope->security_context);
-	SetUserIdAndSecContext(table->rd_rel->relowner, scope->security_context | SECURITY_RESTRICTED_OPERATION);
-	scope->settings_level = NewGUCNestLevel();
-	set_config_option("search_path", scope->path.setting, PGC_USERSET, PGC_S_SESSION, GUC_ACTION_SAVE, true, 0, false);
+	if (!code.is_empty())
+		scope->path = path_for_owner(index, code, owners);
+	switch_to_owner(scope, table, 0);
 	if (!code.is_empty()) {
 		shut_out_traces(index, owners);
 		scope->index_with_code = RelationGetRelid(index);

@@ -20,6 +20,10 @@ struct OwnerScope;
 /* Scopes nest, and end within their transaction. An error ends them too. */
 OwnerScope *become_owner(Relation table, Relation index);
 
+/* The same for a statement on the table, whose planning can run the owner's code too. Only pg_catalog is searched, and
+ * no policy applies. */
+OwnerScope *become_owner(Relation table);
+
 /* Restores the user and all settings. Close the index first. */
 void stop_being_owner(OwnerScope *scope);
 

@@ -18,12 +18,15 @@ CREATE TABLE IF NOT EXISTS qdrant_storage.embedded_columns (
 	schema_name name NOT NULL,
 	table_name name NOT NULL,
 	column_name name NOT NULL,
+	owner name NOT NULL, -- another owner's table of that name is not trusted
 	model text NOT NULL,
 	source name[] NOT NULL,
 	probe float8[], -- the model's first vector for a fixed text
 	problem text, -- why the last attempt failed
 	UNIQUE (schema_name, table_name, column_name)
 );
+-- Of the last column that was stopped. Its stamps may come back under another name.
+CREATE TABLE IF NOT EXISTS qdrant_storage.retired_probes (model text PRIMARY KEY, probe float8[] NOT NULL);
 CREATE TABLE IF NOT EXISTS qdrant_storage.refused_embeddings (
 	embedding bigint REFERENCES qdrant_storage.embedded_columns ON DELETE CASCADE,
 	key text[],
@@ -62,9 +65,20 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 				AND a.atttypid = 'bigint'::regtype AND right(a.attname, 6) = '_stamp')
 $$;
 
-CREATE OR REPLACE FUNCTION qdrant_storage.stale_indexes_of(relation oid, stamp name) RETURNS TABLE (index regclass, is_valid boolean)
-LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-	SELECT DISTINCT i.indexrelid::regclass, i.indisvalid FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid
+-- Within a SECURITY DEFINER function, current_user is its owner.
+CREATE OR REPLACE FUNCTION qdrant_storage.calling_role() RETURNS name LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+	SELECT coalesce(nullif(current_setting('role'), 'none')::name, session_user)
+$$;
+
+-- An index fits if it has the primary key, and its predicate reads these columns. The predicate's text would need a lock.
+CREATE OR REPLACE FUNCTION qdrant_storage.stale_indexes_of(relation oid, stamp name, others name[] DEFAULT NULL)
+RETURNS TABLE (index regclass, fits boolean) LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+	SELECT DISTINCT i.indexrelid::regclass, i.indisvalid
+		AND ARRAY(SELECT found[1]::smallint FROM regexp_matches(i.indpred::text, ':varattno ([0-9]+)', 'g') found)
+			= ARRAY(SELECT (SELECT attnum FROM pg_attribute WHERE (attrelid, attname) = (relation, n)) FROM unnest(stamp || others) n)
+		AND EXISTS (SELECT FROM pg_index k WHERE k.indrelid = relation AND k.indisprimary
+			AND (k.indkey::smallint[])[0:k.indnkeyatts - 1] = (i.indkey::smallint[])[0:])
+	FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid
 		JOIN pg_depend c ON (c.classid, c.objid, c.refobjid, c.refobjsubid) = ('pg_class'::regclass, i.indexrelid, relation, a.attnum::integer)
 		JOIN pg_depend f ON (f.classid, f.objid, f.refclassid) = (c.classid, c.objid, 'pg_proc'::regclass)
 		JOIN pg_proc p ON p.oid = f.refobjid
@@ -92,13 +106,14 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 	FROM parts HAVING count(*) > 0
 $$;
 
--- `fault` is NULL if the column can be embedded. `lack` then says what embed_column() has yet to make.
+-- `fault` is NULL if the column can be embedded. `lack` then says what embed_column() has to mend.
 CREATE OR REPLACE FUNCTION qdrant_storage.check_embedding(e qdrant_storage.embedded_columns, OUT relation regclass, OUT fault text,
 	OUT hint text, OUT lack text, OUT stamp name, OUT dimensions integer, OUT sql jsonb)
 LANGUAGE plpgsql STABLE SET search_path = pg_catalog, pg_temp SET jit = off AS $$
 DECLARE
 	shown text := format('%I.%I', e.schema_name, e.table_name);
 	kind "char";
+	owner name;
 	target record;
 	stamp_place smallint;
 	missing name;
@@ -110,7 +125,7 @@ DECLARE
 	refusals text;
 BEGIN
 	stamp := e.column_name || '_stamp';
-	SELECT t.oid, relkind INTO relation, kind FROM pg_class t JOIN pg_namespace n ON n.oid = relnamespace
+	SELECT t.oid, relkind, pg_get_userbyid(relowner) INTO relation, kind, owner FROM pg_class t JOIN pg_namespace n ON n.oid = relnamespace
 	WHERE (nspname, relname) = (e.schema_name, e.table_name) AND relkind IN ('r', 'p');
 	SELECT t.typname IN ('vector', 'halfvec') AND atttypmod > 0 AND attgenerated = '' AS fits, atttypmod,
 		format_type(atttypid, atttypmod) AS type, t.typnamespace::regnamespace AS home,
@@ -141,6 +156,9 @@ BEGIN
 	ELSIF unstable.attname IS NOT NULL THEN
 		fault := format('the source column "%s" of %s has type %s, whose text can change with settings', unstable.attname, shown, unstable.type);
 		hint := 'Copy it into a column of type text, and embed that.';
+	ELSIF kind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = relation) THEN
+		fault := format('other tables inherit from %s, and its primary key does not cover them', shown);
+		hint := 'Use a partitioned table.';
 	ELSIF sql IS NULL THEN
 		fault := format('%s has no primary key', shown);
 	ELSIF stamp_place IS NOT NULL AND NOT qdrant_storage.is_stamp(relation, stamp_place) THEN
@@ -152,21 +170,24 @@ BEGIN
 			'Add it to the settings of vecextd, and restart that.');
 	ELSIF stamp_place IS NULL THEN
 		lack := 'stamp column';
-	ELSIF NOT EXISTS (SELECT FROM qdrant_storage.stale_indexes_of(relation, stamp) WHERE is_valid) THEN
+	ELSIF NOT EXISTS (SELECT FROM qdrant_storage.stale_indexes_of(relation, stamp, e.column_name || e.source) WHERE fits) THEN
 		lack := 'index';
+	ELSIF owner <> e.owner THEN
+		lack := 'former owner';
 	END IF;
 	IF fault IS NOT NULL THEN
 		RETURN;
 	END IF;
 	dimensions := target.atttypmod;
-	rows := CASE kind WHEN 'r' THEN 'ONLY ' ELSE '' END || shown || ' t';
+	rows := shown || ' t';
 	SELECT format('VARIADIC ARRAY[%s]', string_agg(format('%I.%I::pg_catalog.text', 't', s), ', ' ORDER BY place)) INTO sources
 	FROM unnest(e.source) WITH ORDINALITY given (s, place);
 	stale := format('%s.vecext_embedding_is_stale(t.%I, %L::pg_catalog.text, t.%I, %s)', target.home, stamp, e.model, e.column_name, sources);
 	input := format('%s.vecext_embedding_input(%s) COLLATE "C"', target.home, sources);
-	refusals := format('FROM g JOIN %s ON %s WHERE CASE WHEN %s THEN g.input = hashtextextended(%s, 0) END', rows, sql ->> 'matches', stale, input);
+	refusals := format('FROM g JOIN %s ON g.key = %s WHERE %s AND CASE WHEN g.key IS NOT NULL THEN g.input = hashtextextended(%s, 0) END',
+		rows, sql ->> 'key', stale, input);
 	sql := sql || jsonb_build_object('home', target.home, 'rows', rows, 'stale', stale, 'input', input, 'type', target.type, 'refused', refusals,
-		'count', format('SELECT (SELECT count(*) FROM %s WHERE %s) - count(*), count(*) %s', rows, stale, refusals),
+		'count', format('SELECT (SELECT count(*) FROM %s WHERE %s) - count(*) AS waiting, count(*) AS refused %s', rows, stale, refusals),
 		'assign', format('%I = g.value, %I = %s.vecext_embedding_stamp(%L::text, g.value, %s)', e.column_name, stamp, target.home, e.model, sources),
 		'accept', format('UPDATE %s SET %I = %s.vecext_embedding_stamp(%L::pg_catalog.text, t.%I, %s) WHERE t.%2$I IS NULL AND t.%5$I IS NOT NULL',
 			rows, stamp, target.home, e.model, e.column_name, sources),
@@ -183,23 +204,34 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 CREATE OR REPLACE FUNCTION qdrant_storage.refusals_of(number bigint) RETURNS TABLE (key text[], input bigint, reason text, retry_at timestamptz)
-LANGUAGE sql STABLE SECURITY DEFINER ROWS 10 SET search_path = pg_catalog, pg_temp AS $$
-	SELECT key, input, reason, retry_at FROM qdrant_storage.refused_embeddings WHERE embedding = number
-$$;
+LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+	relation regclass := (SELECT (qdrant_storage.check_embedding(e)).relation FROM qdrant_storage.embedded_columns e
+		WHERE e.number = refusals_of.number);
+BEGIN
+	IF NOT has_table_privilege(qdrant_storage.calling_role(), relation, 'SELECT') THEN
+		RAISE insufficient_privilege USING MESSAGE = format('permission denied for table %s', relation);
+	END IF;
+	RETURN QUERY SELECT r.key, r.input, r.reason, r.retry_at FROM qdrant_storage.refused_embeddings r
+	WHERE r.embedding = refusals_of.number AND relation IS NOT NULL;
+END $$;
 )sql";
 
-/* embed_column() returns the steps that are left. The last one calls it again, and that call registers the column. */
+/* embed_column() returns the steps that are left. The last one calls it again with `had_stamps`, and that call
+ * registers the column. */
 constexpr char kEmbeddingChanges[] = R"sql(
 CREATE OR REPLACE FUNCTION qdrant_storage.embed_column(relation regclass, column_name name, model text, source name[],
-	keep_existing boolean, is_concurrent boolean, is_prepared boolean DEFAULT false) RETURNS SETOF text
+	keep_existing boolean, is_concurrent boolean, had_stamps boolean DEFAULT NULL) RETURNS SETOF text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
 	e qdrant_storage.embedded_columns;
 	old qdrant_storage.embedded_columns;
 	c record;
 	kind "char";
+	is_prepared boolean := had_stamps IS NOT NULL;
 BEGIN
-	SELECT nspname, relname, relkind INTO e.schema_name, e.table_name, kind FROM pg_class t JOIN pg_namespace n ON n.oid = relnamespace
+	SELECT nspname, relname, relkind, pg_get_userbyid(relowner) INTO e.schema_name, e.table_name, kind, e.owner
+	FROM pg_class t JOIN pg_namespace n ON n.oid = relnamespace
 	WHERE t.oid = relation AND relkind IN ('r', 'p') AND relpersistence <> 't' AND nspname <> 'qdrant_storage';
 	e.column_name := column_name;
 	e.model := coalesce((SELECT min(name) FROM qdrant_storage.embedding_models WHERE lower(name) = lower(model)), model);
@@ -212,6 +244,8 @@ BEGIN
 	ELSIF e.table_name IS NULL THEN
 		RAISE invalid_parameter_value USING MESSAGE = format('cannot embed a column of %s', relation),
 			HINT = 'Name one of your own tables that is not temporary.';
+	ELSIF NOT pg_has_role(qdrant_storage.calling_role(), e.owner, 'USAGE') THEN
+		RAISE insufficient_privilege USING MESSAGE = format('must be owner of table %s', relation);
 	ELSIF c.fault IS NOT NULL THEN
 		RAISE invalid_parameter_value USING MESSAGE = c.fault, HINT = coalesce(c.hint, 'See "Embedded columns" in the manual.');
 	ELSIF to_regrole('qdrant_embedder') IS NULL THEN
@@ -227,13 +261,17 @@ BEGIN
 		DELETE FROM qdrant_storage.embedded_columns WHERE number = old.number;
 	END IF;
 	IF is_prepared THEN
-		e.probe := old.probe;
+		e.probe := coalesce(old.probe, (SELECT r.probe FROM qdrant_storage.retired_probes r WHERE r.model = lower(e.model) AND had_stamps));
 		INSERT INTO qdrant_storage.embedded_columns OVERRIDING USER VALUE SELECT e.*;
 		PERFORM qdrant_storage.admit_embedder();
 		RETURN;
 	END IF;
 
 	IF c.lack = 'stamp column' THEN
+		IF EXISTS (SELECT FROM pg_publication_tables WHERE (schemaname, tablename) = (e.schema_name, e.table_name)) THEN
+			RAISE WARNING '% is published, so its subscribers need the new column "%"', relation, c.stamp
+			USING HINT = format('They stop until you run ALTER TABLE %s ADD %I bigint on them.', relation, c.stamp);
+		END IF;
 		RETURN NEXT format('ALTER TABLE %s ADD %I bigint; COMMENT ON COLUMN %1$s.%2$I IS %L', relation, c.stamp,
 			format('vecext stamp of %I', e.column_name));
 	END IF;
@@ -250,20 +288,29 @@ BEGIN
 		RETURN NEXT format('CREATE INDEX%s ON %s (%s) WHERE %s', CASE WHEN is_concurrent AND kind = 'r' THEN ' CONCURRENTLY' END,
 			relation, c.sql ->> 'names', c.sql ->> 'predicate');
 	END IF;
-	RETURN NEXT format('SELECT qdrant_storage.embed_column(%L, %L, %L, %L, false, false, true)', relation, e.column_name, e.model, source);
+	RETURN NEXT format('SELECT qdrant_storage.embed_column(%L, %L, %L, %L, false, false, %L)', relation, e.column_name, e.model, source,
+		c.lack IS DISTINCT FROM 'stamp column');
 END $$;
 
 -- `relation` is NULL if the table that `given` names is gone. The stamps stay, so a later call repeats no work.
 CREATE OR REPLACE FUNCTION qdrant_storage.stop_embedding(relation regclass, given text, column_name name) RETURNS SETOF text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+	stopped qdrant_storage.embedded_columns;
 BEGIN
-	DELETE FROM qdrant_storage.embedded_columns e WHERE e.column_name = stop_embedding.column_name AND CASE
+	SELECT * INTO stopped FROM qdrant_storage.embedded_columns e WHERE e.column_name = stop_embedding.column_name AND CASE
 		WHEN relation IS NOT NULL THEN format('%I.%I', schema_name, table_name) = relation::text
 		ELSE parse_ident(given) IN (ARRAY[schema_name, table_name]::text[], ARRAY[table_name]::text[])
 			AND (qdrant_storage.check_embedding(e)).relation IS NULL END;
 	IF NOT FOUND THEN
 		RAISE undefined_object USING MESSAGE = format('the column "%s" of %s is not embedded', column_name, given);
+	ELSIF NOT pg_has_role(qdrant_storage.calling_role(), coalesce((SELECT relowner FROM pg_class WHERE oid = relation),
+			(SELECT oid FROM pg_roles WHERE rolname = stopped.owner)), 'USAGE') THEN
+		RAISE insufficient_privilege USING MESSAGE = format('must be owner of table %s', given);
 	END IF;
+	DELETE FROM qdrant_storage.embedded_columns WHERE number = stopped.number;
+	INSERT INTO qdrant_storage.retired_probes SELECT lower(stopped.model), stopped.probe WHERE stopped.probe IS NOT NULL
+	ON CONFLICT (model) DO UPDATE SET probe = excluded.probe;
 	RETURN QUERY SELECT format('DROP INDEX %s', index) FROM qdrant_storage.stale_indexes_of(relation, (column_name || '_stamp')::name);
 	RETURN QUERY SELECT format('REVOKE ALL ON %s FROM qdrant_embedder', relation) WHERE to_regrole('qdrant_embedder') IS NOT NULL
 		AND relation::text <> ALL (SELECT format('%I.%I', schema_name, table_name) FROM qdrant_storage.embedded_columns)

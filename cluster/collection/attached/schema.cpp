@@ -266,11 +266,11 @@ BEGIN
 	FOR item IN SELECT 'FUNCTION ' || oid::regprocedure FROM pg_proc
 			WHERE pronamespace = 'qdrant_storage'::regnamespace AND proowner <> catalog_owner AND proname IN ('columns_of',
 				'cast_indexes_of', 'text_indexes_of', 'admit_embedder', 'is_stamp', 'stale_indexes_of', 'key_sql_of',
-				'check_embedding', 'describe_embeddings', 'refusals_of', 'embed_column', 'stop_embedding',
+				'calling_role', 'check_embedding', 'describe_embeddings', 'refusals_of', 'embed_column', 'stop_embedding',
 				'indexes_of', 'check_attachment', 'describe_attachments', 'attach_table', 'detach_table', 'attached_tables')
 		UNION ALL SELECT 'TABLE ' || oid::regclass FROM pg_class WHERE relnamespace = 'qdrant_storage'::regnamespace
 			AND relowner <> catalog_owner AND relname IN ('attachments', 'attached_aliases', 'sql_writes', 'embedding_models',
-				'embedded_columns', 'refused_embeddings')
+				'embedded_columns', 'retired_probes', 'refused_embeddings')
 	LOOP
 		EXECUTE format('ALTER %s OWNER TO %s', item, catalog_owner::regrole);
 	END LOOP;

@@ -48,6 +48,8 @@ def test_a_chunk_that_stays_is_not_sent_again(sql, service):
     assert paragraphs[0] not in service.take_texts()
 
 
+# The aliases in the statements of vecextd.
+CLASHING = ", ".join(f"{name} int" for name in ("key", "value", "hash", "place", "input", "number", "g", "t", "e", "c"))
 KEYS = {
     "uuid": "md5(n::text)::uuid",
     "text": """E'a,"b"\\\\ {NULL}' || n""",
@@ -65,7 +67,7 @@ def test_any_primary_key_and_any_names_will_do(sql):
     for i, (kind, key) in enumerate(KEYS.items()):
         table = tables[kind] = f'"Odd schema"."{{t}} %I {i}"'
         partitioning = "PARTITION BY LIST (tenant)" * (i % 2)
-        sql(f"""CREATE TABLE {table} (tenant int, "Key {{0}}" {kind}, "a'b" varchar(20), body jsonb,
+        sql(f"""CREATE TABLE {table} (tenant int, "Key {{0}}" {kind}, "a'b" varchar(20), body jsonb, {CLASHING},
             embedding {"halfvec" if i % 3 else "vector"}({DIMENSIONS}), PRIMARY KEY (tenant, "Key {{0}}")) {partitioning}""")
         if partitioning:
             sql(f"CREATE TABLE part{i} PARTITION OF {table} DEFAULT")
@@ -201,6 +203,12 @@ def test_only_chosen_roles_can_spend_money(node, sql):
         GRANT EXECUTE ON FUNCTION vecext_embed, {", ".join(f"qdrant_storage.{name}" for name in functions)} TO app""")
     app.refuses("42501", call.format("notes"), "owner")
     app.refuses("42501", "CALL qdrant_admin.stop_embedding('notes', 'embedding')", "owner")
+    for direct in (
+        "stop_embedding('notes', 'notes', 'embedding')",
+        "embed_column('notes', 'embedding', 'other', '{body}', false, false, true)",
+        "refusals_of((SELECT min(number) FROM qdrant_storage.describe_embeddings()))",
+    ):
+        app.refuses("42501", f"SELECT qdrant_storage.{direct}")
     app(call.format("owned"))
     require_current(app, "owned")
     same(
@@ -214,6 +222,35 @@ def test_only_chosen_roles_can_spend_money(node, sql):
         "DELETE FROM qdrant_storage.refused_embeddings",
     ):
         embedder.refuses("42501", statement)
+
+
+def test_a_look_at_the_status_runs_no_owners_code_as_a_superuser(node, sql):
+    sql("CREATE ROLE tenant LOGIN; CREATE SCHEMA tenant AUTHORIZATION tenant")
+    tenant, seen = Session(node, user="tenant"), set()
+    tenant(f"""CREATE FUNCTION who() RETURNS boolean IMMUTABLE LANGUAGE plpgsql
+            AS 'BEGIN RAISE WARNING ''%'', current_user; RETURN true; END';
+        CREATE DOMAIN number AS int CHECK (tenant.who());
+        CREATE TABLE posts (id number PRIMARY KEY, body text, embedding {VECTOR}); INSERT INTO posts VALUES (1, 'bad');
+        CREATE INDEX ON posts (body) WHERE who();
+        ALTER TABLE posts ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY""")
+    embed(sql, "tenant.posts")
+    looker = Session(node)
+    looker.connection.add_notice_handler(lambda notice: seen.add(notice.message_primary))
+    looker("CALL qdrant_admin.wait_for_embeddings('tenant.posts')")
+    same(status(looker, "tenant.posts"), (0, 1, None))
+    same((looker("SELECT key FROM qdrant_admin.refused_embeddings"), seen), ([(["1"],)], {"tenant"}))
+
+
+def test_a_table_that_inherits_or_is_published_is_not_embedded_silently(sql):
+    notices = []
+    sql.connection.add_notice_handler(lambda notice: notices.append(notice.message_primary))
+    sql(
+        f"CREATE TABLE parent (id int PRIMARY KEY, body text, embedding {VECTOR}); CREATE TABLE child () INHERITS (parent)"
+    )
+    sql.refuses("22023", "CALL qdrant_admin.embed_column('parent', 'embedding', 'minilm', '{body}')", "inherit")
+    sql("DROP TABLE child; CREATE PUBLICATION parents FOR TABLE parent")
+    embed(sql, "parent")
+    assert "subscribers need" in notices[-1], notices
 
 
 def restore(dump_arguments, target):

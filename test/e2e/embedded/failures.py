@@ -45,6 +45,14 @@ def test_bad_rows_are_listed_and_hold_up_no_others(sql, service):
     same((status(sql, "public.notes"), refusals(sql)), ((0, 0, None), []))
 
 
+def test_a_new_type_of_the_key_ends_its_refusals(sql):
+    create(sql, "notes", ["bad one"])
+    same(wrong_texts(sql, "notes"), ["bad one"])
+    sql("ALTER TABLE notes ALTER id TYPE uuid USING md5('a')::uuid")
+    same(wrong_texts(sql, "notes"), ["bad one"])
+    same([key for key, _, _ in refusals(sql)], [[sql.one("SELECT id::text FROM notes")]])
+
+
 def test_a_refused_row_is_tried_again_when_its_time_has_come(sql, service):
     service.planned = [(400, ""), service.embed, (400, "")]
     create(sql, "notes", ["text"])
@@ -99,8 +107,10 @@ def test_another_model_behind_the_name_pauses_the_column(sql, service):
     service.edition = "next"
     sql("UPDATE notes SET body = 'edited' WHERE id = 1")
     wait_for_problem(sql, "notes", "other vectors")
-    embed(sql, "notes")
-    wait_for_problem(sql, "notes", "other vectors")
+    for before in ("SELECT", "CALL qdrant_admin.stop_embedding('notes', 'embedding')"):
+        sql(before)
+        embed(sql, "notes")
+        wait_for_problem(sql, "notes", "other vectors")
     service.edition = ""
     require_current(sql, "notes")
 
@@ -115,6 +125,7 @@ TRIGGERS = {
     "BEFORE": "NEW.body = NEW.body || '!'; RETURN NEW",
     "BEFORE skipping": "RETURN NULL",
     "BEFORE raising": "RAISE 'not this row'",
+    "BEFORE failing": "NEW.views = (SELECT generate_series(1, 2)); RETURN NEW",
     "AFTER": "IF pg_trigger_depth() = 1 THEN UPDATE notes SET body = body || '!' WHERE id = NEW.id; END IF; RETURN NULL",
 }
 
@@ -136,7 +147,7 @@ def test_a_failing_write_is_repeated_without_a_new_call(sql, service):
     create(sql, "notes", [])
     sql("""CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO edits VALUES (1); RETURN NEW; END';
         CREATE TRIGGER log BEFORE UPDATE ON notes FOR EACH ROW EXECUTE FUNCTION log();
-        CREATE TABLE edits (n int); INSERT INTO notes VALUES (1, 'text')""")
+        CREATE RULE tell AS ON UPDATE TO notes DO ALSO NOTIFY edits; CREATE TABLE edits (n int); INSERT INTO notes VALUES (1, 'text')""")
     wait_for_problem(sql, "notes", "permission denied for table edits")
     sql("GRANT INSERT ON edits TO qdrant_embedder")
     require_current(sql, "notes")
@@ -173,12 +184,13 @@ def test_a_migration_that_breaks_the_column_is_reported_and_mended(sql, service)
     create(sql, "notes", TEXTS)
     require_current(sql, "notes")
     service.take_calls()
+    again = "CALL qdrant_admin.embed_column('notes', 'embedding', 'minilm', '{body}')"
+    swap = "ALTER TABLE notes RENAME body TO old; ALTER TABLE notes RENAME b TO body"
     for breaking, words, mending in (
-        (
-            "DROP INDEX notes_id_idx",
-            "lost its index",
-            "CALL qdrant_admin.embed_column('notes', 'embedding', 'minilm', '{body}')",
-        ),
+        ("DROP INDEX notes_id_idx", "lost its index", again),
+        (f"ALTER TABLE notes ADD b text; UPDATE notes SET b = body; {swap}", "lost its index", again),
+        ("ALTER TABLE notes DROP CONSTRAINT notes_pkey, ADD PRIMARY KEY (views, id)", "lost its index", again),
+        ("ALTER TABLE notes OWNER TO pg_monitor", "lost its former owner", again),
         ("ALTER TABLE notes RENAME body TO b", '"body"', "ALTER TABLE notes RENAME b TO body"),
         ("ALTER TABLE notes RENAME TO moved", "does not exist", None),
     ):
