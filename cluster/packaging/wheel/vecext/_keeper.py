@@ -14,6 +14,7 @@ import signal
 import sys
 
 PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
+AMPLE_BYTES = 1 << 30
 prctl = ctypes.CDLL(None).prctl
 
 
@@ -35,11 +36,12 @@ def run_server(program: str, users: int) -> int:
         os._exit(1)
 
 
-def keep(program: str, users: int) -> None:
-    """Returns when all processes have ended, also those of PostgreSQL after a crash of vecextd."""
+def keep(program: str, users: int) -> bool:
+    """Waits for all processes, also for those of PostgreSQL after a crash. Returns whether vecextd ended well."""
     prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
-    running = [run_server(program, users)]
+    server = run_server(program, users)
+    running = [server]
 
     def stop(*_: object) -> None:
         # Only once, because a second signal would end vecextd at once.
@@ -52,16 +54,29 @@ def keep(program: str, users: int) -> None:
 
     signal.signal(signal.SIGTERM, stop)
     _thread.start_new_thread(stop_when_unused, ())
+    has_ended_well = False
     with contextlib.suppress(ChildProcessError):
         while True:
-            if os.wait()[0] in running:
+            process, status = os.wait()
+            if process == server:
                 running.clear()
+                has_ended_well = status == 0
+    return has_ended_well
+
+
+def release_reserve() -> None:
+    """A stopped storage gets copied and archived, and each start makes the reserve again. A tight disk needs it."""
+    with contextlib.suppress(OSError):
+        disk = os.statvfs(".")
+        if disk.f_bavail * disk.f_frsize >= AMPLE_BYTES:
+            os.unlink(".reserve")
 
 
 def main(keeper: str, users: str, program: str, at_end: str, folder: str) -> None:
     if os.fork():  # the caller has no child to wait for then
         return
-    keep(program, int(users))
+    if keep(program, int(users)):
+        release_reserve()
     os.ftruncate(int(keeper), 0)
     if at_end == "remove":
         import shutil

@@ -7,6 +7,7 @@ import os
 import re
 import shutil
 import tempfile
+import threading
 from collections.abc import Mapping
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -30,8 +31,10 @@ _RESERVED = {
 # The caller's variables for other servers must not configure or redirect ours.
 _FOREIGN_VARIABLES = ("QDRANT_", "VECEXT__", "PG", "RUN_MODE")
 
-# A use lasts even if its Server is garbage, as in QdrantClient(url=vecext.start().url).
-_uses: set[Use] = set()
+# How many callers share each use. One lasts even if its Server is garbage, as in QdrantClient(url=vecext.start().url).
+_uses: dict[Use, int] = {}
+_counting = threading.RLock()
+os.register_at_fork(before=_counting.acquire, after_in_parent=_counting.release, after_in_child=_counting.release)
 
 
 class Server:
@@ -47,16 +50,21 @@ class Server:
 
     def __init__(self, use: Use, addresses: Mapping[str, Any], api_key: str | None) -> None:
         self._use = use
+        self._is_stopped = False
         self.path: Path = use.folder
         self.url: str = addresses["url"]
         self.grpc_port: int = addresses["grpc_port"]
         self.api_key: str | None = api_key
         host = quote(os.fsencode(addresses["sql_host"]))
-        self.dsn: str = f"postgresql://postgres@/postgres?host={host}&port={addresses['sql_port']}"
+        # JavaScript's URL refuses a user without a host, and asyncpg would prefer any such host to the socket.
+        self.dsn: str = f"postgresql:///postgres?host={host}&port={addresses['sql_port']}&user=postgres"
 
     def stop(self) -> None:
         """Ends this use. If it was the last one, the server has stopped on return. A second call does nothing."""
-        _end(self._use)
+        with _counting:
+            was_stopped, self._is_stopped = self._is_stopped, True
+        if not was_stopped:
+            _end(self._use)
 
     def __enter__(self) -> Self:
         return self
@@ -123,10 +131,16 @@ def begin(path: str | os.PathLike[str]) -> Use:
         raise ValueError(f"path must be UTF-8, not empty, and without a line break: {text!r}")
     try:
         folder.mkdir(parents=True, exist_ok=True)
-        use = Use(folder)
+        with _counting:
+            for use in _uses:
+                if use.folder == folder and use.is_current():
+                    _uses[use] += 1
+                    return use
+        use = Use(folder)  # it may wait, so other threads must not
     except OSError as error:
         raise StartError(f"User id {os.geteuid()} cannot use {folder} as a storage: {error}") from error
-    _uses.add(use)
+    with _counting:
+        _uses[use] = 1
     return use
 
 
@@ -137,7 +151,10 @@ def _begin_temporary() -> Use:
 
 
 def _end(use: Use) -> None:
-    _uses.discard(use)
+    with _counting:
+        if others := _uses.pop(use, 1) - 1:
+            _uses[use] = others
+            return
     use.leave(with_forks=True)
 
 
@@ -145,7 +162,7 @@ def _end(use: Use) -> None:
 def _leave_all() -> None:
     """Forks that outlive us, such as a daemon, keep the server."""
     while _uses:
-        _uses.pop().leave(with_forks=False)
+        _uses.popitem()[0].leave(with_forks=False)
 
 
 def _check_arguments(api_key: object, port: object) -> None:

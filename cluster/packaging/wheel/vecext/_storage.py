@@ -23,6 +23,8 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
+from . import _copies
+
 LOG = "vecextd.log"
 _KEEPER = Path(__file__).with_name("_keeper.py")
 _POLL_SECONDS = 0.02
@@ -109,6 +111,13 @@ class Use:
             self._close()
             raise
 
+    def is_current(self) -> bool:
+        """False in a fork, and if another folder has taken the path."""
+        try:
+            return os.getpid() == self._owner and os.path.samestat(os.fstat(self._held), os.stat(self.folder / ".users"))
+        except OSError:
+            return False
+
     def serve(
         self, keeper_arguments: Sequence[str], environment: Mapping[str, str], options: Mapping[str, object]
     ) -> dict[str, Any]:
@@ -144,6 +153,10 @@ class Use:
                     f"Connect to {other['url']}, or stop it."
                 )
             _stop_former_server(self.folder)
+            try:
+                _copies.mend(self.folder, environment.get("VECEXT__POSTGRES__USER"))
+            except OSError as error:
+                raise StartError(f"User id {os.geteuid()} cannot use {self.folder} as a storage: {error}") from error
             os.ftruncate(keeper, 0)
             os.write(keeper, json.dumps(digests).encode())
             log = _open(self.folder / LOG, os.O_RDWR | os.O_TRUNC | os.O_APPEND)
