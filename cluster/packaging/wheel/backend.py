@@ -26,6 +26,16 @@ NAME = f"vecext-{VERSION}"
 DIST_INFO = f"{NAME}.dist-info"
 PACKAGE_LISTS = ("packages-build.txt", "packages-bundle.txt")
 
+# vecext/_extras.py knows their modules.
+SQL, NUMPY = "psycopg[binary]>=3.2,<4", "numpy>=1.24,<3"
+EXTRAS = {
+    "sql": [SQL],
+    "files": [SQL, NUMPY, "pyarrow>=21,<28"],
+    "model": [SQL, NUMPY, "huggingface_hub>=0.34,<3", "onnxruntime>=1.19,<2", "tokenizers>=0.21,<2"],
+    "clients": [SQL, "qdrant-client>=1.16,<2"],
+}
+EXTRAS["all"] = sorted({each for requirements in EXTRAS.values() for each in requirements})
+
 METADATA = f"""\
 Metadata-Version: 2.2
 Name: vecext
@@ -36,7 +46,10 @@ Classifier: Framework :: Pytest
 Classifier: Operating System :: POSIX :: Linux
 Classifier: Typing :: Typed
 Requires-Python: >=3.9
-"""
+""" + "".join(
+    f"Provides-Extra: {extra}\n" + "".join(f'Requires-Dist: {each}; extra == "{extra}"\n' for each in requirements)
+    for extra, requirements in EXTRAS.items()
+)
 
 ENTRY_POINTS = """\
 [console_scripts]

@@ -10,9 +10,27 @@ import sys
 from pathlib import Path
 from typing import NoReturn
 
-from . import _programs, _restore
+from . import _programs, _restore, _table_commands
+from ._errors import ModelError
 from ._server import begin, start
 from ._storage import StartError, addresses_in
+
+_PROGRAMS = {
+    "psql": "run psql",
+    "pg_dump": "run pg_dump",
+    "pg_restore": "run pg_restore, for your own tables",
+    "restore": "replace the whole database with a dump",
+}
+
+
+class _Version(argparse.Action):
+    """It looks the version up only on request, because that is slow."""
+
+    def __call__(self, parser: argparse.ArgumentParser, *_: object, **__: object) -> NoReturn:
+        import importlib.metadata
+
+        print("vecext", importlib.metadata.version("vecext"))
+        parser.exit()
 
 
 def vecextd() -> NoReturn:
@@ -30,22 +48,32 @@ def vecextd() -> NoReturn:
 def vecext() -> NoReturn:
     parser = argparse.ArgumentParser(
         prog="vecext",
-        description="Runs a client of PostgreSQL on a storage folder. If no server runs there, it starts one "
-        "for that time, with the API key in VECEXT_API_KEY if that is set.",
+        description="Works on a storage folder. If no server runs there, it starts one for that time, "
+        "with the API key in VECEXT_API_KEY if that is set.",
     )
-    parser.add_argument("program", choices=("psql", "pg_dump", "pg_restore", "restore"))
-    parser.add_argument("folder", help="the storage, as given to vecext.start()")
-    parser.add_argument("arguments", nargs=argparse.REMAINDER, help="for the program; restore takes a dump")
+    parser.add_argument("--version", action=_Version, nargs=0, help="print the version")
+    commands = parser.add_subparsers(dest="command", required=True)
+    _table_commands.add_to(commands.add_parser)
+    for name, purpose in _PROGRAMS.items():
+        command = commands.add_parser(name, help=purpose)
+        command.add_argument("folder", help="the storage, as given to vecext.start()")
+        command.add_argument("arguments", nargs=argparse.REMAINDER, help="for the program; restore takes a dump")
     given = parser.parse_args()
-    if given.program == "pg_dump" and not Path(given.folder, "postgres").exists():
+    if given.command in ("pg_dump", "search", "finish") and not Path(given.folder, "postgres").expanduser().exists():
         parser.error(f"there is no database in {given.folder}")
-    if given.program == "restore" and len(given.arguments) != 1:
+    if given.command == "restore" and len(given.arguments) != 1:
         parser.error("restore takes a folder and a dump")
     try:
-        if given.program == "restore":
+        if given.command == "restore":
             sys.exit(_replace_database(given.folder, given.arguments[0]))
-        sys.exit(_run_client(given.program, given.folder, given.arguments))
-    except (StartError, ValueError) as error:
+        if given.command in _PROGRAMS:
+            sys.exit(_run_client(given.command, given.folder, given.arguments))
+        given.run(given)
+        sys.exit(0)
+    except BrokenPipeError:
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())  # Python flushes it at the end
+        sys.exit(128 + signal.SIGPIPE)
+    except (StartError, ModelError, ValueError, ImportError) as error:
         sys.exit(f"vecext: {error}")
     except KeyboardInterrupt:
         sys.exit(128 + signal.SIGINT)

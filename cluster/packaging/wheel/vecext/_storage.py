@@ -23,7 +23,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from . import _copies
+from . import _copies, _models
 
 LOG = "vecextd.log"
 _KEEPER = Path(__file__).with_name("_keeper.py")
@@ -36,6 +36,11 @@ os.register_at_fork(before=_launching.acquire, after_in_parent=_launching.releas
 
 class StartError(RuntimeError):
     """The server cannot be started or joined. The text says why."""
+
+
+def variables_of(settings: Mapping[str, str]) -> dict[str, str]:
+    """Unlike a command line, they hide keys from other users."""
+    return {"VECEXT__" + key.upper().replace(".", "__"): value for key, value in settings.items()}
 
 
 def _open(path: Path, flags: int = os.O_RDWR) -> int:
@@ -99,6 +104,7 @@ class Use:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
+        self.models = _models.Models(folder)
         self._owner = os.getpid()
         # The last two only probe. They stay open, because the folder may be deleted.
         self._files: list[int] = []
@@ -114,21 +120,28 @@ class Use:
     def is_current(self) -> bool:
         """False in a fork, and if another folder has taken the path."""
         try:
-            return os.getpid() == self._owner and os.path.samestat(os.fstat(self._held), os.stat(self.folder / ".users"))
+            return os.getpid() == self._owner and os.path.samestat(
+                os.fstat(self._held), os.stat(self.folder / ".users")
+            )
         except OSError:
             return False
 
     def serve(
-        self, keeper_arguments: Sequence[str], environment: Mapping[str, str], options: Mapping[str, object]
+        self,
+        keeper_arguments: Sequence[str],
+        environment: Mapping[str, str],
+        options: Mapping[str, object],
+        models: Sequence[str],
     ) -> dict[str, Any]:
         """Returns the addresses of the server, which it starts if there is none.
 
         A running server must have been started with the same values for all of `options`.
+        A new one gets a port for each of `models`.
         """
         digests = {name: _digest(value) for name, value in options.items()}
         while True:
             with _launching:
-                log = self._launch(keeper_arguments, environment, digests)
+                log = self._launch(keeper_arguments, environment, digests, models)
             try:
                 if addresses := self._await_addresses():
                     self._require_same(digests)
@@ -141,7 +154,9 @@ class Use:
                 if log is not None:
                     os.close(log)
 
-    def _launch(self, arguments: Sequence[str], environment: Mapping[str, str], digests: object) -> int | None:
+    def _launch(
+        self, arguments: Sequence[str], environment: Mapping[str, str], digests: object, models: Sequence[str]
+    ) -> int | None:
         """Starts a keeper and returns its log, or returns None if there is a keeper already."""
         keeper, users = _open(self.folder / ".keeper"), _open(self.folder / ".users")
         try:
@@ -160,17 +175,18 @@ class Use:
             os.ftruncate(keeper, 0)
             os.write(keeper, json.dumps(digests).encode())
             log = _open(self.folder / LOG, os.O_RDWR | os.O_TRUNC | os.O_APPEND)
-            subprocess.run(
-                [sys.executable, "-I", "-S", _KEEPER, str(keeper), str(users), *arguments, self.folder],
-                cwd=self.folder,
-                env=environment,
-                stdin=subprocess.DEVNULL,
-                stdout=log,
-                stderr=log,
-                pass_fds=(keeper, users),
-                start_new_session=True,  # Ctrl-C is not for the server
-                check=False,
-            )
+            with _models.reserved(self.folder, models) as (settings, ports):
+                subprocess.run(
+                    [sys.executable, "-I", "-S", _KEEPER, str(keeper), str(users), *arguments, self.folder],
+                    cwd=self.folder,
+                    env={**environment, **variables_of(settings)},
+                    stdin=subprocess.DEVNULL,
+                    stdout=log,
+                    stderr=log,
+                    pass_fds=(keeper, users, *ports),
+                    start_new_session=True,  # Ctrl-C is not for the server
+                    check=False,
+                )
             return log
         finally:
             os.close(keeper)
@@ -212,5 +228,6 @@ class Use:
         return not _is_free(self._users, fcntl.LOCK_EX) and _is_free(self._users, fcntl.LOCK_SH)
 
     def _close(self) -> None:
+        self.models.close()
         while self._files:
             os.close(self._files.pop())

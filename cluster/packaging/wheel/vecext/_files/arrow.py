@@ -1,0 +1,155 @@
+"""Parquet files, Arrow tables and data frames. Their columns have types already."""
+
+from __future__ import annotations
+
+import itertools
+import re
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pyarrow
+from pyarrow import types
+
+from .._errors import InputError
+from . import matrix, values
+from .source import Column, Options, Rows, Source, column_names
+from .survey import Survey, is_vector
+
+_BATCH_ROWS = 512
+_MAX_PEEKED_BATCHES = 64
+_PANDAS_INDEX = re.compile(r"__index_level_\d+__")
+_TYPES = (
+    (types.is_boolean, "boolean"),
+    (types.is_integer, "bigint"),
+    (types.is_float64, "float8"),
+    (types.is_floating, "real"),
+    (types.is_decimal, "numeric"),
+    (pyarrow.uuid().equals, "uuid"),
+    (types.is_date, "date"),
+    (lambda kind: types.is_timestamp(kind) and kind.tz, "timestamptz"),
+    (types.is_timestamp, "timestamp"),
+    (types.is_time, "time"),
+    (types.is_duration, "interval"),
+    (lambda kind: "binary" in str(kind) and not types.is_nested(kind), "bytea"),
+    (types.is_nested, "jsonb"),
+)
+
+
+def read_parquet(path: Path, options: Options) -> Source:
+    import pyarrow.parquet
+
+    try:
+        # Without these options it would hold a whole row group, which can be the whole file.
+        file = pyarrow.parquet.ParquetFile(path, buffer_size=1 << 20, pre_buffer=False)
+    except (OSError, pyarrow.ArrowException) as error:
+        raise InputError(f"cannot read {path}: {error}") from None
+    batches = file.iter_batches(_BATCH_ROWS, use_threads=False)
+    return _source(str(path), file.schema_arrow, batches, file.metadata.num_rows, options)
+
+
+def wrap(data: Any, options: Options) -> Source:
+    name = f"the {type(data).__name__}"
+    if not hasattr(data, "__arrow_c_stream__") and not hasattr(data, "to_records"):
+        raise TypeError(f"load() takes a path, a data frame, an Arrow table or a NumPy matrix, not {name}")
+    try:
+        reader = pyarrow.RecordBatchReader.from_stream(pyarrow.table(data) if hasattr(data, "to_records") else data)
+    except (ValueError, OverflowError, pyarrow.ArrowException) as error:
+        raise InputError(f"cannot read {name}: {'. '.join(map(str, error.args))}") from None
+    batches = (batch.slice(first, _BATCH_ROWS) for batch in reader for first in range(0, len(batch), _BATCH_ROWS))
+    return _source(name, reader.schema, batches, len(data) if hasattr(data, "__len__") else None, options)
+
+
+def _source(name: str, schema: Any, batches: Iterator[Any], count: int | None, options: Options) -> Source:
+    places = [place for place, each in enumerate(schema.names) if not _PANDAS_INDEX.fullmatch(each)]
+    names = column_names(name, (schema.names[place] for place in places))
+    arrays = _arrays(name, batches, places)
+    peeked = _peek(arrays) or [[_plain(pyarrow.nulls(0, schema.types[place])) for place in places]]
+    columns = [
+        _column(name, each, [batch[place] for batch in peeked], options.type_of(each))
+        for place, each in enumerate(names)
+    ]
+
+    def rows() -> Rows:
+        lists = (map(_values, itertools.repeat(name), columns, batch) for batch in itertools.chain(peeked, arrays))
+        return enumerate(itertools.chain.from_iterable(zip(*each) for each in lists), 1)
+
+    return Source(name, "row", columns, count, rows)
+
+
+def _arrays(name: str, batches: Iterator[Any], places: list[int]) -> Iterator[list[Any]]:
+    try:
+        for batch in batches:
+            yield [_plain(batch.column(place)) for place in places]
+    except (OSError, pyarrow.ArrowException) as error:
+        raise InputError(f"cannot read {name}: {error}") from None
+
+
+def _plain(array: Any) -> Any:
+    """In a form that Python's types can hold. PostgreSQL has no nanoseconds either."""
+    kind = array.type
+    if types.is_dictionary(kind):
+        return _plain(array.dictionary_decode())
+    if isinstance(kind, pyarrow.BaseExtensionType) and kind != pyarrow.uuid():
+        return _plain(array.storage)
+    if types.is_timestamp(kind):
+        return array.cast(pyarrow.timestamp("us", kind.tz), safe=False)
+    if types.is_time64(kind) or types.is_duration(kind):
+        return array.cast(pyarrow.time64("us") if types.is_time64(kind) else pyarrow.duration("us"), safe=False)
+    return array.cast(pyarrow.float32()) if types.is_float16(kind) else array
+
+
+def _has_number_lists(array: Any) -> bool:
+    kind = array.type
+    is_list = types.is_list(kind) or types.is_large_list(kind) or types.is_fixed_size_list(kind)
+    return bool(is_list and (types.is_floating(kind.value_type) or types.is_integer(kind.value_type)))
+
+
+def _peek(arrays: Iterator[list[Any]]) -> list[list[Any]]:
+    """The first batches, until each column of lists has shown a length."""
+    peeked: list[list[Any]] = []
+    for batch in itertools.islice(arrays, _MAX_PEEKED_BATCHES):
+        peeked.append(batch)
+        lists = (column for column in zip(*peeked) if _has_number_lists(column[0]))
+        if all(any(array.null_count < len(array) for array in column) for column in lists):
+            break
+    return peeked
+
+
+def _column(source: str, name: str, arrays: list[Any], wanted: str | None) -> Column:
+    kind = arrays[0].type
+    natural = next((sql for test, sql in _TYPES if test(kind)), "text")
+    if _has_number_lists(arrays[0]):
+        lengths = [length for array in arrays for length in _lengths(array) if length]
+        length = max(set(lengths), key=lengths.count, default=getattr(kind, "list_size", 0))
+        has_fractions = types.is_floating(kind.value_type)
+        if wanted == "vector" or (not wanted and is_vector(name, length, has_fractions=has_fractions)):
+            return values.column(name, "vector", length)
+    if natural == "text" and wanted in (None, "vector"):  # a frame that was read from CSV has printed vectors
+        survey = Survey(name)
+        for number, cell in enumerate(arrays[0].to_pylist(), 1):
+            if isinstance(cell, str):
+                survey.add_cell(number, cell)
+        if wanted or survey.has_vectors:
+            return survey.column(source, "vector")
+    if (wanted or natural) in values.TYPES:
+        return values.column(name, wanted or natural)
+    return Column(name, natural, lambda value: value)
+
+
+def _lengths(array: Any) -> list[int | None]:
+    import pyarrow.compute
+
+    return list(pyarrow.compute.list_value_length(array).to_pylist())
+
+
+def _values(source: str, column: Column, array: Any) -> list[Any]:
+    try:
+        if column.type != "vector" or not _has_number_lists(array):
+            return list(array.to_pylist())
+    except (ValueError, OverflowError) as error:
+        raise InputError(f"{source}, column {column.name!r}: {error}") from None
+    lengths = _lengths(array)
+    ends = [0, *itertools.accumulate(length or 0 for length in lengths)]
+    vectors = matrix.packed(array.flatten().to_numpy(zero_copy_only=False), ends)  # a null element becomes NaN
+    return [None if length is None else vector for length, vector in zip(lengths, vectors)]

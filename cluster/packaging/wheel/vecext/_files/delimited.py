@@ -1,0 +1,191 @@
+"""CSV and TSV as people save them: it finds the separator and the header.
+
+Python's csv module parses them, because it knows the line of each row also if values have line breaks.
+"""
+
+from __future__ import annotations
+
+import csv
+import itertools
+import re
+from collections import Counter
+from collections.abc import Iterator
+from pathlib import Path
+
+from .._errors import InputError
+from .._progress import note, progress
+from .source import Options, Rows, Source, column_names, fault, shown
+from .survey import Survey, is_name
+from .text_file import TextFile
+
+_SEPARATORS = (",", ";", "\t", "|")
+_SAMPLE_RECORDS = 100
+_MAX_VALUE_CHARACTERS = 1 << 27  # bounds what a quote without an end can take
+_EXCEL_HINT = re.compile(r'"?sep=(.)"?\s*')
+_NAME_THE_HEADER = "Give the header's line in the option `header_line`, or 0 if there is none"
+
+Record = tuple[int, list[str]]
+
+
+def read(path: Path, options: Options, usual: str | None) -> Source:
+    """`usual` is the separator that the format implies. It wins unless another fits better."""
+    csv.field_size_limit(max(csv.field_size_limit(), _MAX_VALUE_CHARACTERS))
+    file = TextFile(path, options.encoding)
+    parser = _Parser(file, options.separator or _separator(file, usual, options.header_line or 1))
+    parser.settle_quoting()
+    line, header = _header(parser, options.header_line)
+    surveys = [Survey(name, parser.separator) for name in column_names(file.name, header)]
+    count = 0
+    with progress(f"reading {path.name}") as show:
+        for count, (number, cells) in enumerate(_body(parser, line, header), 1):
+            for survey, cell in zip(surveys, cells):
+                if cell:
+                    survey.add_cell(number, cell)
+            show(count, None)
+    kept = [place for place, survey in enumerate(surveys) if header[place] or not survey.is_empty]
+    columns = [surveys[place].column(file.name, options.type_of(surveys[place].name)) for place in kept]
+
+    def rows() -> Rows:
+        return ((number, [cells[place] or None for place in kept]) for number, cells in _body(parser, line, header))
+
+    return Source(file.name, "line", columns, count, rows)
+
+
+class _Parser:
+    def __init__(self, file: TextFile, separator: str) -> None:
+        if len(separator) != 1 or separator in '"\r\n':
+            raise InputError(f"the separator must be one character, and no quote or line end: {separator!r}")
+        self.file = file
+        self.separator = separator
+        self._quote: str | None = '"'
+
+    def settle_quoting(self) -> None:
+        """Many programs write TSV without quoting, so a value can begin with a quotation."""
+        try:
+            if self.separator == "\t":
+                sum(1 for _ in self.records())
+        except InputError:
+            self._quote = None
+
+    def records(self, first_line: int = 1) -> Iterator[Record]:
+        """The first line and the cells of each. Spaces around a value of one line are no part of it."""
+        reader = csv.reader(
+            itertools.islice(self.file.lines(), first_line - 1, None),
+            delimiter=self.separator,
+            quotechar=self._quote,
+            quoting=csv.QUOTE_MINIMAL if self._quote else csv.QUOTE_NONE,
+            skipinitialspace=self.separator != " ",
+            strict=True,
+        )
+        line = first_line
+        try:
+            for cells in reader:
+                yield line, [_tidy(cell) for cell in cells]
+                line = first_line + reader.line_num
+        except csv.Error as error:
+            advice = "A value that begins with a quote must end with one, and quotes within it are doubled"
+            raise fault(self.file.name, f"line {line}", None, f"{error}. {advice}") from None
+
+    def sample(self, first_line: int = 1) -> list[Record]:
+        """The first records, up to any error."""
+        records: list[Record] = []
+        try:
+            for record in itertools.islice(self.records(first_line), _SAMPLE_RECORDS):
+                records.append(record)  # noqa: PERF402 - list() would lose them at an error
+        except InputError:
+            pass
+        return records
+
+
+def _tidy(cell: str) -> str:
+    return cell.replace("\r\n", "\n").replace("\r", "\n") if "\n" in cell or "\r" in cell else cell.strip()
+
+
+def _usual_width(sample: list[Record]) -> tuple[int, int]:
+    """The most frequent number of cells, and how many records have it. It is 1 unless most records have more."""
+    widths = [len(cells) for _, cells in sample if any(cells)]
+    wide = [width for width in widths if width > 1]
+    return Counter(wide).most_common(1)[0] if 2 * len(wide) > len(widths) else (1, len(widths))
+
+
+def _is_prose(file: TextFile, separator: str) -> bool:
+    """Whether it is only punctuation below the header of one column, which would otherwise pass for a title."""
+    first, *others = [line.strip() for line in itertools.islice(file.lines(), _SAMPLE_RECORDS)] or [""]
+    is_spaced = all(line.count(separator) == line.count(separator + " ") for line in others)
+    return bool(first) and separator not in first and any(others[:1]) and is_spaced
+
+
+def _separator(file: TextFile, usual: str | None, first_line: int) -> str:
+    if hint := _EXCEL_HINT.fullmatch(next(file.lines(), "")):
+        return hint[1]
+    fits = {}
+    for separator in _SEPARATORS:
+        width, count = _usual_width(_Parser(file, separator).sample(first_line))
+        if width > 1 and not _is_prose(file, separator):
+            fits[separator] = count
+    best = [separator for separator, count in fits.items() if count == max(fits.values())]
+    if usual and (usual in best or usual not in fits and "," not in best and ";" not in best):
+        return usual
+    if len(best) > 1:
+        both = " and ".join(map(repr, best))
+        raise InputError(f"{file.name}: {both} each split all lines evenly. Choose one in the option `separator`")
+    return best[0] if best else usual or ","
+
+
+def _header(parser: _Parser, line: int | None) -> Record:
+    name = parser.file.name
+    if line is not None and line < 0:
+        raise InputError(f"header_line must not be negative: {line}")
+    first = next((record for record in parser.records(line or 1) if any(record[1])), None)
+    if not first or (line and first[0] != line):
+        raise InputError(f"{name} has nothing in line {line}" if line else f"{name} is empty")
+    if line is not None:
+        return first if line else (0, [""] * len(first[1]))
+    sample = parser.sample()
+    header = first if _is_prose(parser.file, parser.separator) else _first_full_row(sample) or first
+    above = [cells for number, cells in sample if number < header[0]]
+    # Details of an export are set off by an empty row. Without one, they could be the header or data.
+    adjacent = itertools.takewhile(any, reversed(above))
+    if any(sum(map(bool, cells)) > 1 and not cells[0].startswith("#") for cells in adjacent):
+        header, above = first, []
+    if value := next((cell for cell in header[1] if not is_name(cell)), None):
+        raise fault(name, f"line {header[0]}", None, f"{shown(value)} does not look like a name. {_NAME_THE_HEADER}")
+    if any(map(any, above)):
+        note(f"{name}: the header is in line {header[0]}, and the lines above it are left out")
+    elif _lacks_names(header, sample):
+        raise fault(name, f"line {header[0]}", None, f"a column with values has no name. {_NAME_THE_HEADER}")
+    return header
+
+
+def _first_full_row(sample: list[Record]) -> Record | None:
+    """The first row that has a name for each column with values."""
+    width, _ = _usual_width(sample)
+    for record in sample:
+        cells = record[1]
+        is_wide = len(cells) == width or (1 < len(cells) == width - 1)  # rows may end with a separator
+        if is_wide and any(cells) and all(map(is_name, cells)) and not _lacks_names(record, sample):
+            return record
+    return None
+
+
+def _lacks_names(header: Record, sample: list[Record]) -> bool:
+    """The first column needs none, because pandas and R write their index so."""
+    unnamed = [place for place, name in enumerate(header[1]) if place and not name]
+    below = [cells for number, cells in sample if number > header[0]]
+    return any(cells[place] for cells in below for place in unnamed if place < len(cells))
+
+
+def _body(parser: _Parser, header_line: int, header: list[str]) -> Iterator[Record]:
+    width = len(header)
+    named = max((place for place, name in enumerate(header, 1) if name), default=width)
+    for number, cells in parser.records(header_line or 1):
+        if number == header_line or not any(cells) or (width > 1 and cells == header):
+            continue
+        if len(cells) < named or any(cells[width:]):
+            if len(cells) < named:
+                column, found = header[len(cells)] or None, "the row ends before this column"
+            else:
+                column, found = None, f"{shown(next(filter(None, cells[width:])))} is beyond the last column"
+            counts = f"{parser.separator!r} splits it into {len(cells)} values, and the header into {width}"
+            raise fault(parser.file.name, f"line {number}", column, f"{found}. {counts}")
+        yield number, cells + [""] * (width - len(cells))

@@ -1,0 +1,163 @@
+"""Chooses a column's type from all of its values. Where they allow two readings, it stays text, and a note says why."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+from collections import Counter
+from typing import Any
+
+from .._progress import note
+from . import values
+from .source import Column, shown
+
+_VECTOR_NAME = re.compile(r"(.*[\W_])?(embedding|vector|emb|vec)s?", re.IGNORECASE)
+_MIN_DIMENSIONS = 3  # of a column without such a name; pairs are mostly coordinates
+
+_GROUPED = r"-?[1-9]\d{0,2}"
+_FORMS = re.compile(
+    rf"""(?P<short>0|-?[1-9]\d{{0,14}})
+    |(?P<long>-?[1-9]\d{{15,18}})
+    |(?P<code>\+\d+|-?\d+|0\d+[.,]\d+)
+    |(?P<point_or_thousands>{_GROUPED}\.\d{{3}})
+    |(?P<comma_or_thousands>{_GROUPED},\d{{3}})
+    |(?P<point>-?((\d+\.\d*|\.\d+)(e[-+]?\d{{1,3}})?|\d+e[-+]\d{{1,3}}))
+    |(?P<infinite>[-+]?inf(inity)?)
+    |(?P<comma>-?\d+,\d+)
+    |(?P<boolean>true|false)
+    |(?P<uuid>[\da-f]{{8}}(-[\da-f]{{4}}){{3}}-[\da-f]{{12}})
+    |(?P<local_date>(\d\d?[./-]\d\d?[./-]\d{{4}}|\d{{4}}/\d\d?/\d\d?
+        |\d\d?/\d\d?/\d\d|\d\d?[ ][a-z]{{3}}[ ]\d{{4}})([ ][\d:]+)?)
+    |(?P<local_number>{_GROUPED}([,.' \xa0\u202f]\d{{3}})+([.,]\d+)?)""",
+    re.ASCII | re.IGNORECASE | re.VERBOSE,
+)
+# The first type that covers all forms of a column wins.
+_TYPES = (
+    ("bigint", {"short", "long"}),
+    ("float8", {"short", "point", "point_or_thousands", "infinite"}),
+    ("numeric", {"short", "long", "huge", "point", "point_or_thousands"}),
+    ("boolean", {"boolean"}),
+    ("uuid", {"uuid"}),
+    ("date", {"date"}),
+    ("timestamp", {"date", "timestamp"}),
+    ("timestamptz", {"timestamptz"}),
+)
+_TEXTS = ("text", "code", "list")
+_STRING_FORMS = ("uuid", "date", "timestamp", "timestamptz", "list", "vector")
+_UNCLEAR = {
+    "comma_or_thousands": "whose comma may mark decimals or thousands",
+    "point_or_thousands": "whose point may mark decimals or thousands",
+    "local_number": "which is not a plain number such as 1234.5",
+    "local_date": "which is not a date such as 2024-01-31",
+}
+
+
+def is_vector(name: str, length: int, *, has_fractions: bool) -> bool:
+    """Whether a list of numbers is a vector, and not a list of ids or a place."""
+    return length > 0 and (bool(_VECTOR_NAME.fullmatch(name)) or (has_fractions and length >= _MIN_DIMENSIONS))
+
+
+def is_name(cell: str) -> bool:
+    """Whether it can stand in a header."""
+    return Survey("").form_of_text(cell) in ("text", "missing", "infinite")
+
+
+class Survey:
+    """Counts the forms of one column's values."""
+
+    def __init__(self, name: str, separator: str | None = None) -> None:
+        self.name = name
+        self._separator = separator
+        self._counts: Counter[str] = Counter()
+        self._examples: dict[str, str] = {}
+        self._lengths: Counter[int] = Counter()
+
+    @property
+    def is_empty(self) -> bool:
+        return not self._counts
+
+    @property
+    def has_vectors(self) -> bool:
+        """A few other values among vectors are bad rows."""
+        present = sum(self._counts.values()) - self._counts["missing"]
+        return "vector" in self._counts and 2 * sum(self._lengths.values()) >= present
+
+    def add_cell(self, line: int, cell: str) -> None:
+        self._count(self.form_of_text(cell), line, cell)
+
+    def add_json(self, line: int, value: Any) -> None:
+        self._count(self._form_of_json(value), line, value)
+
+    def column(self, source: str, wanted: str | None) -> Column:
+        forms = set(self._counts) - {"missing"}
+        has_commas = "comma" in forms and forms <= {"short", "comma", "comma_or_thousands"} and self._separator != ","
+        kind = wanted or ("float8" if has_commas else self._type(forms))
+        if kind == "text" and not wanted and (reason := self._surprise(forms)):
+            note(f"{source}: the column {self.name!r} stays text, because {reason}")
+        if kind == "vector":
+            # The most frequent length, so that the error names the odd row, even if that is the first.
+            return values.column(self.name, kind, max(self._lengths, key=self._lengths.__getitem__, default=0))
+        is_number = kind in ("bigint", "float8", "numeric")
+        column = values.column(self.name, kind, decimal_mark="," if has_commas and is_number else ".")
+        return dataclasses.replace(column, convert=values.json_text) if kind == "jsonb" and self._separator else column
+
+    def form_of_text(self, cell: str) -> str:
+        if cell.startswith(("[", "{", "array(")) and (words := values.elements(cell)):
+            if not values.NUMBER.fullmatch(words[0]):
+                return "text"
+            return self._form_of_list(len(words), has_fractions="." in cell)
+        if len(cell) > 40:
+            return "text"
+        if found := _FORMS.fullmatch(cell):
+            return "code" if found.lastgroup == "long" and abs(int(cell)) >= 1 << 63 else str(found.lastgroup)
+        if found := values.MOMENT.fullmatch(cell):
+            try:
+                return "timestamptz" if values.moment(cell).tzinfo else "timestamp" if found[2] else "date"
+            except ValueError:
+                return "text"
+        return "missing" if cell.lower() in values.MISSING else "text"
+
+    def _form_of_json(self, value: Any) -> str:
+        if isinstance(value, str):  # JSON has no type for these forms, but a quoted number is meant as text
+            form = self.form_of_text(value)
+            return form if form in (*_STRING_FORMS, "missing", "local_date") else "text"
+        if isinstance(value, bool):
+            return "boolean"
+        if isinstance(value, int):
+            return "short" if abs(value) < 10**15 else "long" if abs(value) < 1 << 63 else "huge"
+        if isinstance(value, list) and value and type(value[0]) in (int, float):
+            form = self._form_of_list(len(value), has_fractions=any(type(each) is float for each in value))
+            return "vector" if form == "vector" else "json"
+        return "point" if isinstance(value, float) else "json"
+
+    def _form_of_list(self, length: int, *, has_fractions: bool) -> str:
+        self._lengths[length] += 1
+        return "vector" if is_vector(self.name, length, has_fractions=has_fractions) else "list"
+
+    def _count(self, form: str, line: int, value: object) -> None:
+        self._counts[form] += 1
+        if form not in self._examples:
+            self._examples[form] = f"line {line} has {shown(value)}"
+
+    def _type(self, forms: set[str]) -> str:
+        if self.has_vectors:
+            return "vector"
+        if "json" in forms:
+            return "jsonb"
+        if not forms or forms == {"infinite"} or self._is_point_unclear(forms):
+            return "text"
+        return next((kind for kind, covered in _TYPES if forms <= covered), "text")
+
+    def _is_point_unclear(self, forms: set[str]) -> bool:
+        """Where spreadsheets separate by semicolons, they write a thousand as 1.000."""
+        return self._separator == ";" and forms - {"short"} == {"point_or_thousands"}
+
+    def _surprise(self, forms: set[str]) -> str | None:
+        """Why a column that has mostly numbers or dates is not typed."""
+        texts = sum(self._counts[form] for form in _TEXTS)
+        if not forms or "code" in forms or 2 * texts > sum(self._counts[form] for form in forms):
+            return None
+        for form, reason in _UNCLEAR.items():
+            if form in forms and (form != "point_or_thousands" or self._is_point_unclear(forms)):
+                return f"{self._examples[form]}, {reason}"
+        return " and ".join(example for form, example in self._examples.items() if form in forms)
