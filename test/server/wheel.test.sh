@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
-# wheel.test.sh: the wheel is small and complete, pip installs it, and it behaves as e2e/wheel/behaviour.py expects.
+# wheel.test.sh: the wheel is small and complete, pip installs it, and it behaves as the tests in e2e/wheel expect.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$harness/installers.sh"
 . "$harness/place.sh"
 
 has_tools patchelf || skip_all "$missing: .ci/deps.sh packages-bundle.txt"
+python_client arrow "$e2e/wheel/requirements-arrow.txt" || skip_all "PyArrow: $missing"
+arrow=$(echo "$client_dir"/lib/python3*/site-packages)
 python_client python || skip_all "the packages of test/e2e/python: $missing"
 build_sidecar
 rm -rf "$tap_work/dist"
@@ -25,5 +27,7 @@ like "$(cat "$bundle/share/doc/SOURCES")" 'gnutls28=.*postgresql-[0-9]+=.*readli
 ok "and has their licenses" ls "$bundle"/share/doc/{libgnutls30*/copyright,libreadline*/copyright,common-licenses/GPL-3}
 
 adopt behaviour env WHEEL_HOME="$home" PEERS_PYTHON="$client_dir/bin/python" "$e2e/run.sh" wheel/behaviour.py
+adopt loading env WHEEL_HOME="$home" MORE_PACKAGES="$arrow" PEERS_PYTHON="$client_dir/bin/python" "$e2e/run.sh" \
+	wheel/files.py wheel/tables.py wheel/models.py
 rm -rf "$home"
 done_testing

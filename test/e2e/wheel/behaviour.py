@@ -165,6 +165,7 @@ def test_real_clients_use_a_temporary_server_that_leaves_nothing(monkeypatch):
         db = vecext.start()
     with db:
         assert db.url.startswith("http://127.0.0.1:"), db.url
+        assert db.dsn.startswith("postgresql:///"), "JavaScript's URL refuses a user without a host"
         megabytes = idle_megabytes(db.path)
         print(f"# {megabytes:.0f} MB when idle")
         # A machine with more than 24 GB gets more buffers, and PostgreSQL's tables for them take a fiftieth.
@@ -203,6 +204,37 @@ def test_starts_and_stops_may_race(storage):
         list(pool.map(use, range(4)))
     with vecext.start(storage) as db:
         same(one_value(db, "SELECT count(*) FROM qdrant.c"), 14)
+
+
+def test_starts_on_one_folder_share_their_descriptors(storage):
+    with vecext.start(storage) as first:
+        before = len(os.listdir("/proc/self/fd"))
+        others = [vecext.start(storage) for _ in range(50)]
+        assert len(os.listdir("/proc/self/fd")) <= before
+        for other in (*others, *others):
+            other.stop()
+        same(nearest(first.url), 2)
+    same(processes_in(storage), {})
+
+
+def test_a_copy_opens_without_its_empty_folders_its_owner_and_its_reserve(storage):
+    (storage / ".reserve.off").unlink()
+    copy = storage.with_name("copy")
+    for file in filter(Path.is_file, storage.rglob("*")):  # as Git makes it
+        (copy / file.relative_to(storage)).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(file, copy / file.relative_to(storage))
+    assert not (copy / "postgres/data/pg_notify").exists()
+    with vecext.start(copy) as db:
+        same(nearest(db.url), 2)
+        same(command("vecext", "psql", copy, "-Xc", "CHECKPOINT"), "CHECKPOINT")
+        wait_until((copy / ".reserve").exists, "the reserve")
+    same((copy / ".reserve").exists(), shutil.disk_usage(copy).free < 1 << 30, "a reserve after the stop")
+
+
+def test_the_command_tells_its_version_and_passes_that_flag_on(storage):
+    (metadata,) = PACKAGES.glob("vecext-*.dist-info")
+    same(command("vecext", "--version"), metadata.stem.replace("-", " "))
+    assert command("vecext", "psql", storage, "--version").startswith("psql (PostgreSQL)")
 
 
 def test_a_fork_neither_stops_the_server_nor_delays_a_stop(storage):

@@ -1,0 +1,40 @@
+"""Data frames of pandas and Polars. wheel_guide.test.sh installs them."""
+
+import io
+
+import numpy
+import pandas
+import polars
+from installed import columns, has, refused, rows
+from tap import same
+
+
+def test_a_frame_of_pandas_keeps_its_values_and_a_named_index(db):
+    frame = pandas.DataFrame(
+        {
+            "text": ["refund", None, "shipping"],
+            "count": pandas.array([1, None, 3], dtype="Int64"),
+            "price": [1.5, numpy.nan, 2.0],
+            "kind": pandas.Categorical(["a", "b", "a"]),
+            "v": list(numpy.eye(3, dtype="float32")),
+        }
+    )
+    db.load(frame.iloc[[1, 0]], table="frame")
+    same(columns(db, "frame"), "id bigint, text text, count bigint, price double precision, kind text, v vector(3)")
+    same(rows(db, "TABLE frame"), [(1, None, None, None, "b", "[0,1,0]"), (2, "refund", 1, 1.5, "a", "[1,0,0]")])
+    db.load(frame[["text"]].set_axis(pandas.Index([7, 9, 8], name="id")), table="indexed", embed="text", model="toy")
+    same(db.search("indexed", "parcel")[0].row, {"id": 8, "text": "shipping"})
+    has(refused(db.load, pandas.DataFrame({"mixed": [1, "a"]}), table="none"), "column mixed")
+
+
+def test_vectors_survive_the_csv_of_pandas(db, saved):
+    text = pandas.DataFrame({"v": list(numpy.eye(40))}).to_csv()
+    for data in (saved(text), pandas.read_csv(io.StringIO(text))):
+        db.load(data, table="printed", if_exists="replace")
+        same(db.search("printed", numpy.eye(40)[39])[0].row["id"], 40)
+
+
+def test_a_frame_of_polars(db):
+    frame = polars.DataFrame({"id": [4, 5], "text": ["a", "b"], "v": numpy.eye(2, 3)})
+    db.load(frame.with_columns(polars.col("text").cast(polars.Categorical).alias("kind")), table="polar")
+    same(rows(db, "TABLE polar"), [(4, "a", "[1,0,0]", "a"), (5, "b", "[0,1,0]", "b")])
