@@ -35,12 +35,11 @@ def toy_model(texts):
     return vectors
 
 
-def command(*words, has_extras=True, cwd=None):
+def command(*words, has_extras=True):
     """The status and the output of the command vecext."""
-    environment = {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path) if has_extras else ""}
-    done = subprocess.run(
-        [HOME / "bin/vecext", *words], env=environment, cwd=cwd, capture_output=True, text=True, check=False
-    )
+    program = [sys.executable, "-m", "vecext"] if has_extras else [HOME / "bin/vecext"]
+    environment = {**os.environ, "PYTHONPATH": str(PACKAGES)}
+    done = subprocess.run([*program, *words], env=environment, capture_output=True, text=True, check=False)
     return done.returncode, (done.stdout + done.stderr).strip()
 
 

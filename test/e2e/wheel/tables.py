@@ -1,11 +1,14 @@
 """What a load makes of a source, what it does to a table that exists, and what a search finds."""
 
 import json
+import signal
+import threading
 
 import pytest
-from installed import columns, command, has, refused, rows, vecext
+from installed import columns, command, has, refused, rows, toy_model, vecext
 from qdrant_client import QdrantClient, models
 from tap import same
+from waiting import wait_until
 
 FAQ = """topic,answer
 returns,A refund takes five days
@@ -47,7 +50,8 @@ def test_a_search_fuses_meaning_and_words(db, faq):
     same(hit.row, {"id": 1, "topic": "returns", "answer": "A refund takes five days"})
     same(db.search("faq", "money", by="words"), [])
     same(topics(db.search("faq", "expiring", by="words")), ["errors"])
-    same(topics(db.search("faq", "money expiring", limit=2)), ["returns", "errors"])
+    same([db.search("faq", word)[0].score for word in ("money", "refund")], [0.7, 1], "by one and by both")
+    assert {hit.row["topic"]: hit.score for hit in db.search("faq", "money expiring")}["errors"] >= 0.3
     same(len(db.search("faq", "money", by="meaning")), 3)
 
 
@@ -84,6 +88,31 @@ def test_vectors_follow_edits_appends_and_a_replacement(db, saved):
     db.load(saved("topic,answer\nnew,gnu\n"), if_exists="replace", **options)
     same(topics(db.search("moving", "gnu")), ["new"])
     same(QdrantClient(url=db.url).count("moving").count, 1)
+    rows(db, "DROP TABLE moving")
+    db.load(saved(FAQ), table="moving", embed="topic", model="toy")
+    same(topics(db.search("moving", "post", by="meaning", limit=1)), ["post"], "after a DROP TABLE by hand")
+
+
+def test_an_interrupted_load_keeps_its_rows_and_can_be_finished(db, saved, capsys):
+    is_interrupted = threading.Event()
+    second_step = "SELECT 1 FROM pg_stat_activity WHERE query ~ '^SELECT (sum.waiting|vector_dims)'"
+
+    def slow(texts):
+        if "Shipping is free" in texts and not is_interrupted.is_set():
+            wait_until(lambda: rows(db, second_step), "the load's second step")
+            signal.pthread_kill(threading.main_thread().ident, signal.SIGINT)
+            is_interrupted.wait()
+        return toy_model(texts)
+
+    try:
+        with vecext.start(db.path, models={"toy": slow}), pytest.raises(KeyboardInterrupt):
+            db.load(saved(FAQ), table="halted", embed="answer", model="toy")
+    finally:
+        is_interrupted.set()
+    has(capsys.readouterr().err, "All rows are in the table", "vecext finish")
+    same(methods(db, "halted"), ["inverted"])
+    same(command("finish", db.path, "halted"), (0, ""))
+    same((methods(db, "halted"), rows(db, "SELECT count(embedding) FROM halted")), (["hnsw", "inverted"], [(3,)]))
 
 
 def test_a_refused_text_is_reported_and_spares_the_others(db, saved, capsys):

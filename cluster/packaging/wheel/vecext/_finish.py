@@ -18,7 +18,8 @@ from ._request import DISTANCES
 from ._storage import StartError
 
 _MIN_POLL_SECONDS, _INDEX_POLL_SECONDS = 0.05, 1.0
-_PROBLEM_SECONDS = 20  # a problem that lasts so long without progress ends the wait
+_PROBLEM_SECONDS = 10  # a problem that lasts so long without progress is shown
+_GIVE_UP_SECONDS = 90  # vecextd pauses for up to a minute after a failure
 _CATCH_UP_SECONDS = 5
 
 
@@ -52,9 +53,9 @@ def _await_vectors(session: Session, models: Models, table: Table, deadline: flo
     """Returns how many rows still wait."""
     status = "SELECT sum(waiting)::bigint, min(problem) FROM qdrant_admin.embedded_columns WHERE {}"
     total = fewest = run(session, status, is_row_of(table.name))[0][0] or 0
-    for each in table.embedded if total else ():
-        _database.dimensions_of(session, models, each.model)  # fails at once if nobody serves the model
-    healthy = time.monotonic()
+    if total:
+        _require_models(session, models, table)
+    healthy, shown_problem = time.monotonic(), None
     with progress(f"embedding {table.name}") as show:
         while True:
             asked = time.monotonic()
@@ -64,11 +65,20 @@ def _await_vectors(session: Session, models: Models, table: Table, deadline: flo
                 return int(waiting or 0)
             if not problem or (waiting is not None and waiting < fewest):
                 healthy, fewest = now, waiting
-            elif now - healthy > _PROBLEM_SECONDS:
+            elif now - healthy > _GIVE_UP_SECONDS:
                 raise ModelError(f"the embedding of {table.name!r} has stopped: {problem.rstrip('.')}")
+            elif now - healthy > _PROBLEM_SECONDS and problem != shown_problem:
+                _require_models(session, models, table)
+                note(f"the embedding of {table.name!r} pauses: {problem}")
+                shown_problem = problem
             show(max(total - (waiting or total), 0), total)
             # The view counts the waiting rows, which must remain a small part of the work.
             time.sleep(max(20 * (now - asked), _MIN_POLL_SECONDS))
+
+
+def _require_models(session: Session, models: Models, table: Table) -> None:
+    for each in table.embedded:
+        _database.dimensions_of(session, models, each.model)
 
 
 def _report_refused(session: Session, table: str) -> None:

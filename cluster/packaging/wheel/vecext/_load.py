@@ -85,8 +85,10 @@ def _create(session: Session, models: Models, former: Table | None, request: Req
     table = request.table
     with session.transaction():
         if former:
-            _drop(session, former)
+            _release(session, table)
+            run(session, "DROP TABLE {}", relation(table))
         _create_table(session, source, layout, table, dimensions)
+        _release(session, table)  # what a DROP TABLE by hand has left under this name
         # A bad language or a taken name must not wait for the end of a long file.
         with session.transaction(force_rollback=True):
             _complete(session, layout, request, model)
@@ -100,12 +102,12 @@ def _create(session: Session, models: Models, former: Table | None, request: Req
     return count
 
 
-def _drop(session: Session, table: Table) -> None:
-    for each in table.embedded:
-        run(session, "CALL qdrant_admin.stop_embedding({}, {})", relation(table.name).as_string(), each.column)
+def _release(session: Session, table: str) -> None:
+    embedded = "SELECT relation, column_name FROM qdrant_admin.embedded_columns WHERE {}"
+    for names in run(session, embedded, _database.is_row_of(table)):
+        run(session, "CALL qdrant_admin.stop_embedding({}, {})", *names)
     attached = "SELECT qdrant_admin.detach_table(collection) FROM qdrant_admin.attached_tables WHERE {}"
-    run(session, attached, _database.is_row_of(table.name))
-    run(session, "DROP TABLE {}", relation(table.name))
+    run(session, attached, _database.is_row_of(table))
 
 
 def _create_table(session: Session, source: Source, layout: Layout, table: str, dimensions: int) -> None:

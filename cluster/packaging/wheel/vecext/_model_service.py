@@ -12,6 +12,7 @@ from http.server import BaseHTTPRequestHandler
 from typing import Any
 
 _IDLE_SECONDS = 60
+_LAST_CALL_SECONDS = 30
 
 
 class Service:
@@ -26,15 +27,21 @@ class Service:
         threading.Thread(target=self._accept, name="vecext model", daemon=True).start()
 
     def close(self) -> None:
+        """Waits for a running call, because native code may abort a process that ends in the middle of it."""
         self._listener.shutdown(socket.SHUT_RDWR)  # wakes accept()
         self.abandon()
+        if self._calling.acquire(timeout=_LAST_CALL_SECONDS):
+            self._calling.release()
 
     def abandon(self) -> None:
         """For a fork, which has no thread, and whose parent goes on serving."""
         self._listener.close()
 
-    def vectors(self, texts: list[str]) -> list[list[float]]:
+    def vectors(self, texts: list[str]) -> list[list[float]] | None:
+        """None after close()."""
         with self._calling:
+            if self._listener.fileno() < 0:
+                return None
             result = self.function(texts)
         vectors = [each.tolist() if hasattr(each, "tolist") else [float(x) for x in each] for each in result]
         if len(vectors) != len(texts):
@@ -65,6 +72,8 @@ class _Handler(BaseHTTPRequestHandler):
         texts = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["input"]
         try:
             vectors = self.server.vectors([texts] if isinstance(texts, str) else texts)
+            if vectors is None:
+                return  # vecextd tries again, and another process may answer
             data = [{"index": index, "embedding": vector} for index, vector in enumerate(vectors)]
             status, body = 200, json.dumps({"data": data}, allow_nan=False)
         except Exception as error:  # noqa: BLE001 - it is the user's function

@@ -89,7 +89,8 @@ def _plain(array: Any) -> Any:
     """In a form that Python's types can hold. PostgreSQL has no nanoseconds either."""
     kind = array.type
     if types.is_dictionary(kind):
-        return _plain(array.dictionary_decode())
+        is_view = types.is_string_view(kind.value_type)  # as from Polars; take() cannot read it
+        return _plain((array.dictionary.cast(pyarrow.string()) if is_view else array.dictionary).take(array.indices))
     if isinstance(kind, pyarrow.BaseExtensionType) and kind != pyarrow.uuid():
         return _plain(array.storage)
     if types.is_timestamp(kind):
