@@ -125,15 +125,16 @@ def memory(loader: Loader) -> None:
 
 
 def first_answer(wheel: Path, folder: Path) -> None:
-    """Each way begins without an environment, a model and pip's cache."""
+    """Each way begins without an environment, a model and pip's cache. "vecext" follows docs/files.md."""
     question = "staying dry when it rains"
     install = ("env/bin/pip", "install", "-q", "--disable-pip-version-check", "--no-cache-dir")
+    commands = [
+        ("env/bin/vecext", "load", "data", "products.csv", "--embed", "text"),
+        ("env/bin/vecext", "search", "data", "products", question, "--limit", "1"),
+    ]
     ways: dict[str, list[tuple[str | Path, ...]]] = {
-        "vecext": [
-            (*install, f"{wheel}[model]"),
-            ("env/bin/vecext", "load", "data", "products.csv", "--embed", "text"),
-            ("env/bin/vecext", "search", "data", "products", question, "--limit", "1"),
-        ],
+        "vecext": [(*install, "--no-compile", f"{wheel}[model]"), *commands],
+        "compiled": [(*install, f"{wheel}[model]"), *commands],
         "own code": [(*install, wheel, "qdrant-client", "psycopg[binary]", "fastembed"), ("env/bin/python", EXAMPLE)],
     }
     for system, steps in ways.items():

@@ -9,6 +9,7 @@ from typing import Any
 
 import psycopg
 from psycopg import sql
+from psycopg.types.string import BytesBinaryDumper
 
 from ._database import Session, compose, identifiers, reason_of, relation
 from ._errors import InputError
@@ -24,6 +25,7 @@ def copy(session: Session, source: Source, table: str, names: Sequence[str], *, 
     """Returns the number of rows. The binary form needs a table with exactly the source's types."""
     form = sql.SQL("binary" if is_binary else "text")
     statement = compose("COPY {} ({}) FROM STDIN (FORMAT {})", relation(table), identifiers(names), form)
+    session.adapters.register_dumper(None, BytesBinaryDumper)  # in C, unlike the default for bytea
     count = 0
     try:
         with progress(f"loading {table}") as show, session.cursor().copy(statement) as sink:

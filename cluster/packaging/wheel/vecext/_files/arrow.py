@@ -125,7 +125,7 @@ def _column(source: str, name: str, arrays: list[Any], wanted: str | None) -> Co
         length = max(set(lengths), key=lengths.count, default=getattr(kind, "list_size", 0))
         has_fractions = types.is_floating(kind.value_type)
         if wanted == "vector" or (not wanted and is_vector(name, length, has_fractions=has_fractions)):
-            return values.column(name, "vector", length)
+            return Column(name, "vector", dimensions=length)
     if natural == "text" and wanted in (None, "vector"):  # a frame that was read from CSV has printed vectors
         survey = Survey(name)
         for number, cell in enumerate(arrays[0].to_pylist(), 1):
@@ -133,9 +133,9 @@ def _column(source: str, name: str, arrays: list[Any], wanted: str | None) -> Co
                 survey.add_cell(number, cell)
         if wanted or survey.has_vectors:
             return survey.column(source, "vector")
-    if (wanted or natural) in values.TYPES:
-        return values.column(name, wanted or natural)
-    return Column(name, natural, lambda value: value)
+    if wanted in (None, natural) and natural not in ("text", "jsonb") and not types.is_uint64(kind):
+        return Column(name, natural)
+    return values.column(name, wanted or natural)
 
 
 def _lengths(array: Any) -> list[int | None]:

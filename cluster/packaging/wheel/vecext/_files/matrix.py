@@ -10,8 +10,7 @@ from typing import Any
 import numpy
 
 from .._errors import InputError
-from . import values
-from .source import Options, Rows, Source
+from .source import Column, Options, Rows, Source
 
 _BATCH_ELEMENTS = 1 << 19
 
@@ -60,4 +59,4 @@ def _source(name: str, matrix: Callable[[], Any], options: Options) -> Source:
             vectors = packed(elements, list(range(0, len(elements) + 1, dimensions)))
             yield from enumerate(zip(vectors), first + 1)
 
-    return Source(name, "row", [values.column("embedding", "vector", dimensions)], count, rows)
+    return Source(name, "row", [Column("embedding", "vector", dimensions=dimensions)], count, rows)

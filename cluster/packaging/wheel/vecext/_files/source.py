@@ -34,11 +34,14 @@ class Options:
 
 @dataclass(frozen=True)
 class Column:
-    """`convert` takes a value that is not None. It gives what COPY sends, or raises ValueError."""
+    """`convert` takes a value that is not None. It gives what COPY sends, or raises ValueError.
+
+    A column has none if its values are ready.
+    """
 
     name: str
     type: str
-    convert: Callable[[Any], Any]
+    convert: Callable[[Any], Any] | None = None
     dimensions: int = 0
 
     @property
@@ -57,14 +60,15 @@ class Source:
     rows: Callable[[], Rows]
 
     def converted(self) -> Iterator[list[Any]]:
+        steps = [(place, column.name, column.convert) for place, column in enumerate(self.columns) if column.convert]
         for number, values in self.rows():
             row = list(values)
-            for place, column in enumerate(self.columns):
+            for place, name, convert in steps:
                 try:
                     if row[place] is not None:
-                        row[place] = column.convert(row[place])
+                        row[place] = convert(row[place])
                 except ValueError as error:
-                    raise fault(self.name, f"{self.unit} {number}", column.name, str(error)) from None
+                    raise fault(self.name, f"{self.unit} {number}", name, str(error)) from None
             yield row
 
     def place_of(self, ordinal: int) -> str:

@@ -146,8 +146,6 @@ def elements(printed: str) -> list[str] | None:
 
 def vector(value: Any) -> bytes:
     """The binary form of the type vector. PostgreSQL checks its length, and that its elements are finite."""
-    if isinstance(value, bytes):
-        return value
     numbers = elements(value) if isinstance(value, str) else value
     if not isinstance(numbers, list):
         raise TypeError
