@@ -7,7 +7,9 @@
 has_tools patchelf || skip_all "$missing: .ci/deps.sh packages-bundle.txt"
 python_client frames "$e2e/wheel/requirements-frames.txt" || skip_all "pandas and Polars: $missing"
 build_sidecar
-outside=$(mktemp -d /var/tmp/vecext-guide.XXXXXX) && chmod 755 "$outside" && cd "$outside" || bail_out "no folder"
+outside=$(mktemp -d /var/tmp/vecext-guide.XXXXXX) || bail_out "no folder"
+chmod 755 "$outside"
+cd "$outside" || exit 1
 "$repo/cluster/packaging/wheel/backend.py" build/dist >/dev/null || bail_out "no wheel"
 python3 -m venv env || bail_out "no environment"
 export HF_HOME=$outside/models

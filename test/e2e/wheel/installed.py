@@ -37,7 +37,7 @@ def toy_model(texts):
 
 def command(*words, has_extras=True):
     """The status and the output of the command vecext."""
-    program = [sys.executable, "-m", "vecext"] if has_extras else [HOME / "bin/vecext"]
+    program = [sys.executable, "-P", "-m", "vecext"] if has_extras else [HOME / "bin/vecext"]
     environment = {**os.environ, "PYTHONPATH": str(PACKAGES)}
     done = subprocess.run([*program, *words], env=environment, capture_output=True, text=True, check=False)
     return done.returncode, (done.stdout + done.stderr).strip()

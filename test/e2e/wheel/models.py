@@ -56,7 +56,7 @@ def test_a_later_user_takes_a_model_over_and_no_proxy_sees_the_texts(saved, tmp_
         proxy.bind(("127.0.0.1", 0))  # it refuses all connections
         variables = {"http_proxy": f"http://127.0.0.1:{proxy.getsockname()[1]}", "no_proxy": "", "NO_PROXY": ""}
         environment = {**os.environ, **variables, "PYTHONPATH": os.pathsep.join(sys.path)}
-        words = [sys.executable, "-c", FIRST_USER, folder]
+        words = [sys.executable, "-P", "-c", FIRST_USER, folder]
         with subprocess.Popen(words, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as first:
             first.stdout.readline()
             db = vecext.start(folder)
