@@ -189,6 +189,12 @@ BEGIN
 		(SELECT coalesce(jsonb_agg(r), '[]') FROM qdrant_storage.refusals_of(number) r));
 END $$;
 
+-- A statement on another role's table can run that role's code with the caller's rights. So the views leave those out.
+CREATE FUNCTION has_owner_of(relation text) RETURNS boolean LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+	SELECT pg_has_role(relowner, 'USAGE') FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+	WHERE (nspname, relname) = ((parse_ident(relation))[1]::name, (parse_ident(relation))[2]::name)
+$$;
+
 -- A table that cannot be counted hides no other one. Its error is raised only if it was asked for.
 CREATE FUNCTION embedded_columns(wanted regclass DEFAULT NULL) RETURNS TABLE (relation text, column_name name, model text,
 	source name[], waiting bigint, refused bigint, problem text, is_broken boolean)
@@ -201,7 +207,7 @@ BEGIN
 	FOR e IN SELECT * FROM qdrant_storage.describe_embeddings() d WHERE wanted IS NULL OR d.relation = wanted::text LOOP
 		counts := NULL;
 		BEGIN
-			IF e.fault IS NULL THEN
+			IF e.fault IS NULL AND (wanted IS NOT NULL OR qdrant_admin.has_owner_of(e.relation)) THEN
 				counts := qdrant_admin.query_embedding(e.relation, e.number, format('SELECT to_jsonb(c.*) FROM (%s) c', e.sql ->> 'count'));
 			END IF;
 		EXCEPTION WHEN OTHERS THEN
@@ -222,7 +228,7 @@ DECLARE
 	e record;
 BEGIN
 	PERFORM qdrant_admin.require_embeddings();
-	FOR e IN SELECT * FROM qdrant_storage.describe_embeddings() WHERE fault IS NULL LOOP
+	FOR e IN SELECT * FROM qdrant_storage.describe_embeddings() d WHERE fault IS NULL AND qdrant_admin.has_owner_of(d.relation) LOOP
 		BEGIN
 			RETURN QUERY SELECT e.relation, e.column_name, r.* FROM jsonb_to_recordset(qdrant_admin.query_embedding(e.relation,
 				e.number, 'SELECT jsonb_agg(to_jsonb(g.*)) ' || (e.sql ->> 'refused'))) AS r (key text[], reason text, retry_at timestamptz);

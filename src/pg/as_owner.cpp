@@ -7,6 +7,7 @@ extern "C" {
 #include "catalog/pg_proc.h"
 #include "miscadmin.h"
 #include "postmaster/bgworker.h"
+#include "utils/acl.h"
 #include "utils/guc.h"
 #include "utils/memutils.h"
 #include "utils/syscache.h"
@@ -75,7 +76,7 @@ void switch_to_owner(OwnerScope *scope, Relation table, int security_context)
 OwnerScope *become_owner(Relation table)
 {
 	OwnerScope *scope = new_owner_scope();
-	switch_to_owner(scope, table, SECURITY_NOFORCE_RLS);
+	switch_to_owner(scope, table, has_bypassrls_privilege(GetUserId()) ? SECURITY_NOFORCE_RLS : 0);
 	return scope;
 }
 

@@ -20,8 +20,8 @@ struct OwnerScope;
 /* Scopes nest, and end within their transaction. An error ends them too. */
 OwnerScope *become_owner(Relation table, Relation index);
 
-/* The same for a statement on the table, whose planning can run the owner's code too. Only pg_catalog is searched, and
- * no policy applies. */
+/* The same for a statement on the table, whose planning can run the owner's code too. Only pg_catalog is searched. If
+ * the caller bypasses row-level security, it still does. */
 OwnerScope *become_owner(Relation table);
 
 /* Restores the user and all settings. Close the index first. */

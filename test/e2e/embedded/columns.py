@@ -224,7 +224,7 @@ def test_only_chosen_roles_can_spend_money(node, sql):
         embedder.refuses("42501", statement)
 
 
-def test_a_look_at_the_status_runs_no_owners_code_as_a_superuser(node, sql):
+def test_a_look_at_the_status_lends_the_owners_code_no_rights(node, sql):
     sql("CREATE ROLE tenant LOGIN; CREATE SCHEMA tenant AUTHORIZATION tenant")
     tenant, seen = Session(node, user="tenant"), set()
     tenant(f"""CREATE FUNCTION who() RETURNS boolean IMMUTABLE LANGUAGE plpgsql
@@ -239,6 +239,13 @@ def test_a_look_at_the_status_runs_no_owners_code_as_a_superuser(node, sql):
     looker("CALL qdrant_admin.wait_for_embeddings('tenant.posts')")
     same(status(looker, "tenant.posts"), (0, 1, None))
     same((looker("SELECT key FROM qdrant_admin.refused_embeddings"), seen), ([(["1"],)], {"tenant"}))
+    tenant.refuses("42501", "SELECT qdrant_admin.query_table('posts', 'SELECT jsonb_agg(id) FROM tenant.posts', '1')")
+    tenant("ALTER TABLE posts DISABLE ROW LEVEL SECURITY")
+    looker("""CREATE ROLE monitor IN ROLE pg_read_all_data;
+        GRANT EXECUTE ON FUNCTION qdrant_storage.describe_embeddings, qdrant_storage.refusals_of TO monitor""")
+    looker("SET ROLE monitor")
+    same((status(looker, "tenant.posts"), looker("TABLE qdrant_admin.refused_embeddings")), ((None,) * 3, []))
+    same(seen, {"tenant"})
 
 
 def test_a_table_that_inherits_or_is_published_is_not_embedded_silently(sql):
