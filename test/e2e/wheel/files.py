@@ -4,6 +4,7 @@ import datetime
 import decimal
 import gzip
 import json
+import random
 import uuid
 
 import numpy
@@ -64,6 +65,7 @@ REFUSED = {
     "two separators.csv": ("a,b;c\nd,e;f\n", "',' and ';'", "separator"),
     "russian.csv": ("a\nok\nпривет\n".encode("cp1251"), "line 3", "encoding"),
     "polish.csv": ("a\nmały\n".encode("cp1250"), "line 2", "encoding"),
+    "more polish.csv": ("a\nZażółć\n".encode("cp1250"), "line 2", "encoding"),
     "mixed.csv": ("a\né\n".encode() + "é\n".encode("cp1252"), "line 3", "encoding"),
     "workbook.csv": (b"PK\x03\x04\x14\0", "workbook"),
     "cut.csv.gz": (gzip.compress(CLEAN.encode())[:-9], "cannot read"),
@@ -147,6 +149,35 @@ def test_texts_of_one_column_and_unquoted_tsv_stay_whole(db, saved):
     has(refused(loaded, db, saved("text\na, b\nc, d\n")), "line 2", "beyond the last column")
     same(loaded(db, saved('a\tb\n"Hi" she said\tx\n', "t.tsv"))[1], [(1, '"Hi" she said', "x")])
     same(loaded(db, saved(f"a\n{'word ' * 50000}end\n"))[1], [(1, "word " * 50000 + "end")])
+
+
+def test_random_numbers_keep_their_digits(db, saved):
+    draw = random.Random(1)
+    for digits in (3, 15, 17, 20, 30):
+        numbers = [f"{draw.randrange(10 ** (digits - 2))}.{draw.randrange(10, 100)}" for _ in range(30)]
+        for name, line in (("a.csv", "{0}"), ("b.csv", "{1};x"), ("c.jsonl", '{{"n": {0}, "nested": {{"n": {0}}}}}')):
+            lines = [line.format(number, number.replace(".", ",")) for number in numbers]
+            header = {"a.csv": ["n"], "b.csv": ["n;other"]}.get(name, [])
+            db.load(saved("\n".join(header + lines), name), table="digits", if_exists="replace")
+            for stored in ("n::text", "nested ->> 'n'")[: 1 + name.endswith("jsonl")]:
+                found = [decimal.Decimal(text) for (text,) in rows(db, f"SELECT {stored} FROM digits ORDER BY id")]
+                same(found, list(map(decimal.Decimal, numbers)), f"{digits} digits in {name}")
+
+
+def test_two_stray_quotes_swallow_no_rows(db, saved, capsys):
+    db.load(saved('id\ttext\n1\t"Start\n2\tmiddle\n3\tsize 12"\n4\tlast\n', "strays.tsv"))
+    same(rows(db, "SELECT text FROM strays ORDER BY id"), [('"Start',), ("middle",), ('size 12"',), ("last",)])
+    has(capsys.readouterr().err, "line 2", "quote")
+
+
+def test_an_append_guesses_no_more_than_a_load(db, saved):
+    db.load(saved('{"n": 5, "more": {"a": 1}}', "appended.jsonl"))
+    for text, words in (("n;more\n1.000;\n12.000;\n", "thousands"), ("n\n00123\n", "'00123'")):
+        has(refused(db.load, saved(text), table="appended", if_exists="append"), "line 2", words)
+    rows(db, "INSERT INTO appended (id, n) VALUES (2, 0)")
+    db.load(saved("n\n00123\n"), table="appended", if_exists="append", types={"n": "bigint"})
+    db.load(pyarrow.table({"more": ['{"a": 2}']}), table="appended", if_exists="append")
+    same(rows(db, "TABLE appended ORDER BY id")[2:], [(3, 123, None), (4, None, {"a": 2})])
 
 
 def test_vectors_come_as_they_were_printed(db, saved):

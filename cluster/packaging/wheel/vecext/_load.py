@@ -149,7 +149,7 @@ def _append(session: Session, table: Table, request: Request) -> int:
         for name, column in table.columns.items()
         if column.type not in _READ_AS_THEY_COME
     }
-    source = _files.open_source(request.data, dataclasses.replace(request.options, types=types))
+    source = _files.open_source(request.data, dataclasses.replace(request.options, table_types=types))
     names = []
     for column in source.columns:
         if (name := find(column.name, table.columns)) is None:
@@ -157,13 +157,18 @@ def _append(session: Session, table: Table, request: Request) -> int:
         names.append(name)
     is_binary = all(table.columns[name].type in _EXACT_TYPES for name in names)
     with session.transaction():
+        _advance_numbering(session, table)  # a client may have written ids of its own
         count = copy(session, source, table.name, names, is_binary=is_binary)
-        if table.key in names and table.columns[table.key].is_identity:
-            advance = """SELECT setval(s, greatest(nextval(s), (SELECT max({}) FROM {})))
-                FROM pg_get_serial_sequence({}, {}) s"""
-            target = relation(table.name)
-            run(session, advance, sql.Identifier(table.key), target, target.as_string(), table.key)
+        _advance_numbering(session, table)
     return count
+
+
+def _advance_numbering(session: Session, table: Table) -> None:
+    if table.key and table.columns[table.key].is_identity:
+        advance = """SELECT setval(s, highest) FROM pg_get_serial_sequence({}, {}) s, (SELECT max({}) FROM {}) t (highest)
+            WHERE highest > coalesce(pg_sequence_last_value(s), 0)"""
+        target = relation(table.name)
+        run(session, advance, target.as_string(), table.key, sql.Identifier(table.key), target)
 
 
 def _require_same_embedding(table: Table, request: Request) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import itertools
 import re
 from collections.abc import Iterator
@@ -61,20 +62,35 @@ def wrap(data: Any, options: Options) -> Source:
 
 
 def _source(name: str, schema: Any, batches: Iterator[Any], count: int | None, options: Options) -> Source:
+    for field in schema:
+        if getattr(field.type, "extension_name", None) == "pandas.period":  # its numbers mean nothing without pandas
+            raise InputError(f"{name}: the column {field.name!r} has periods. Convert them with astype(str)")
+    if index := _named_range(schema):
+        schema, batches = schema.insert(0, pyarrow.field(index["name"], "int64")), _with_range(batches, index)
     places = [place for place, each in enumerate(schema.names) if not _PANDAS_INDEX.fullmatch(each)]
     names = column_names(name, (schema.names[place] for place in places))
     arrays = _arrays(name, batches, places)
     peeked = _peek(arrays) or [[_plain(pyarrow.nulls(0, schema.types[place])) for place in places]]
-    columns = [
-        _column(name, each, [batch[place] for batch in peeked], options.type_of(each))
-        for place, each in enumerate(names)
-    ]
+    columns = [_column(name, each, [batch[place] for batch in peeked], options) for place, each in enumerate(names)]
 
     def rows() -> Rows:
         lists = (map(_values, itertools.repeat(name), columns, batch) for batch in itertools.chain(peeked, arrays))
         return enumerate(itertools.chain.from_iterable(zip(*each) for each in lists), 1)
 
     return Source(name, "row", columns, count, rows)
+
+
+def _named_range(schema: Any) -> dict[str, Any] | None:
+    """pandas stores an index of evenly spaced integers only in the metadata."""
+    indexes = (schema.pandas_metadata or {}).get("index_columns", ())
+    ranges = (each for each in indexes if isinstance(each, dict) and each.get("name") is not None)
+    return next(({**each, "name": str(each["name"])} for each in ranges if str(each["name"]) not in schema.names), None)
+
+
+def _with_range(batches: Iterator[Any], index: dict[str, Any]) -> Iterator[Any]:
+    numbers = itertools.count(index["start"], index["step"])
+    for batch in batches:
+        yield batch.add_column(0, index["name"], pyarrow.array(itertools.islice(numbers, len(batch)), "int64"))
 
 
 def _arrays(name: str, batches: Iterator[Any], places: list[int]) -> Iterator[list[Any]]:
@@ -117,8 +133,8 @@ def _peek(arrays: Iterator[list[Any]]) -> list[list[Any]]:
     return peeked
 
 
-def _column(source: str, name: str, arrays: list[Any], wanted: str | None) -> Column:
-    kind = arrays[0].type
+def _column(source: str, name: str, arrays: list[Any], options: Options) -> Column:
+    kind, wanted = arrays[0].type, options.type_of(name)
     natural = next((sql for test, sql in _TYPES if test(kind)), "text")
     if _has_number_lists(arrays[0]):
         lengths = [length for array in arrays for length in _lengths(array) if length]
@@ -132,7 +148,9 @@ def _column(source: str, name: str, arrays: list[Any], wanted: str | None) -> Co
             if isinstance(cell, str):
                 survey.add_cell(number, cell)
         if wanted or survey.has_vectors:
-            return survey.column(source, "vector")
+            return survey.column(source, Options(types={name: "vector"}))
+    if (natural, wanted) == ("text", "jsonb"):
+        return dataclasses.replace(values.column(name, "jsonb"), convert=values.json_text)
     if wanted in (None, natural) and natural not in ("text", "jsonb") and not types.is_uint64(kind):
         return Column(name, natural)
     return values.column(name, wanted or natural)

@@ -43,7 +43,7 @@ def read(path: Path, options: Options, usual: str | None) -> Source:
                     survey.add_cell(number, cell)
             show(count, None)
     kept = [place for place, survey in enumerate(surveys) if header[place] or not survey.is_empty]
-    columns = [surveys[place].column(file.name, options.type_of(surveys[place].name)) for place in kept]
+    columns = [surveys[place].column(file.name, options) for place in kept]
 
     def rows() -> Rows:
         return ((number, [cells[place] or None for place in kept]) for number, cells in _body(parser, line, header))
@@ -61,11 +61,22 @@ class _Parser:
 
     def settle_quoting(self) -> None:
         """Many programs write TSV without quoting, so a value can begin with a quotation."""
-        try:
-            if self.separator == "\t":
-                sum(1 for _ in self.records())
-        except InputError:
+        if self.separator == "\t" and (line := self._line_of_stray_quote()):
+            note(f"{self.file.name}: the quote in line {line} quotes no value, so all quotes are read as text")
             self._quote = None
+
+    def _line_of_stray_quote(self) -> int | None:
+        """Two stray quotes can pair. The lines between them then have as many tabs as all others."""
+        tabs = {line.count("\t") for line in self.file.lines() if line.strip()}
+        following = 1
+        try:
+            for line, cells in self.records():
+                if len(tabs) == 1 and any("\n" in cell and "\t" in cell for cell in cells):
+                    return line
+                following = line + 1 + sum(cell.count("\n") for cell in cells)
+        except InputError:
+            return following
+        return None
 
     def records(self, first_line: int = 1) -> Iterator[Record]:
         """The first line and the cells of each. Spaces around a value of one line are no part of it."""

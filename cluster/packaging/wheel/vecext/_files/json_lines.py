@@ -9,6 +9,7 @@ from typing import Any
 
 from .._errors import InputError
 from .._progress import progress
+from . import values
 from .source import Options, Rows, Source, column_names, fault, shown
 from .survey import Survey
 from .text_file import TextFile
@@ -34,7 +35,7 @@ def read(path: Path, options: Options) -> Source:
         raise InputError(f"{file.name} is empty")
     for survey, name in zip(surveys.values(), column_names(file.name, surveys)):
         survey.name = name
-    columns = [survey.column(file.name, options.type_of(survey.name)) for survey in surveys.values()]
+    columns = [survey.column(file.name, options) for survey in surveys.values()]
 
     def rows() -> Rows:
         return ((number, [record.get(key) for key in surveys]) for number, record in _records(file))
@@ -47,7 +48,7 @@ def _records(file: TextFile) -> Iterator[tuple[int, dict[str, Any]]]:
         if not line.strip():
             continue
         try:
-            record = json.loads(line.rstrip())
+            record = values.parse_json(line.rstrip())
             reason = None if isinstance(record, dict) else f"{shown(line.strip())} is not an object"
         except json.JSONDecodeError as error:
             reason = f"{error.msg} at character {error.pos + 1} of {shown(line.strip())}"

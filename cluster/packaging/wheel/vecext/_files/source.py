@@ -19,17 +19,25 @@ Rows = Iterator[tuple[int, Sequence[Any]]]
 
 @dataclass(frozen=True)
 class Options:
-    """The arguments of Server.load() that say how to read. `types` has names of values.TYPES."""
+    """The arguments of Server.load() that say how to read. `types` has names of values.TYPES.
+
+    So has `table_types`, for an append. Those were not chosen for this file, so they settle no doubt about it.
+    """
 
     format: str | None = None
     separator: str | None = None
     encoding: str | None = None
     header_line: int | None = None
     types: Mapping[str, str] = field(default_factory=dict)
+    table_types: Mapping[str, str] = field(default_factory=dict)
 
     def type_of(self, column: str) -> str | None:
-        name = find(column, self.types)
-        return None if name is None else self.types[name]
+        types = self.table_types or self.types
+        name = find(column, types)
+        return None if name is None else types[name]
+
+    def is_chosen(self, column: str) -> bool:
+        return find(column, self.types) is not None
 
 
 @dataclass(frozen=True)

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import dataclasses
+import decimal
 import re
 from collections import Counter
 from typing import Any
 
+from .._errors import InputError
 from .._progress import note
 from . import values
-from .source import Column, shown
+from .source import Column, Options, shown
 
 _VECTOR_NAME = re.compile(r"(.*[\W_])?(embedding|vector|emb|vec)s?", re.IGNORECASE)
 _MIN_DIMENSIONS = 3  # of a column without such a name; pairs are mostly coordinates
@@ -35,13 +37,14 @@ _FORMS = re.compile(
 _TYPES = (
     ("bigint", {"short", "long"}),
     ("float8", {"short", "point", "point_or_thousands", "infinite"}),
-    ("numeric", {"short", "long", "huge", "point", "point_or_thousands"}),
+    ("numeric", {"short", "long", "huge", "point", "precise_point", "point_or_thousands"}),
     ("boolean", {"boolean"}),
     ("uuid", {"uuid"}),
     ("date", {"date"}),
     ("timestamp", {"date", "timestamp"}),
     ("timestamptz", {"timestamptz"}),
 )
+_FRACTIONS: dict[type, str] = {float: "point", decimal.Decimal: "precise_point"}
 _TEXTS = ("text", "code", "list")
 _STRING_FORMS = ("uuid", "date", "timestamp", "timestamptz", "list", "vector")
 _UNCLEAR = {
@@ -88,10 +91,13 @@ class Survey:
     def add_json(self, line: int, value: Any) -> None:
         self._count(self._form_of_json(value), line, value)
 
-    def column(self, source: str, wanted: str | None) -> Column:
-        forms = set(self._counts) - {"missing"}
-        has_commas = "comma" in forms and forms <= {"short", "comma", "comma_or_thousands"} and self._separator != ","
-        kind = wanted or ("float8" if has_commas else self._type(forms))
+    def column(self, source: str, options: Options) -> Column:
+        wanted, forms = options.type_of(self.name), set(self._counts) - {"missing"}
+        commas = forms & {"comma", "precise_comma"}
+        has_commas = bool(commas) and forms - commas <= {"short", "comma_or_thousands"} and self._separator != ","
+        kind = wanted or (("numeric" if "precise_comma" in forms else "float8") if has_commas else self._type(forms))
+        if wanted and not options.is_chosen(self.name) and (doubt := self._doubt(forms, kind)):
+            raise InputError(f"{source}, column {self.name!r}: {doubt}. The option `types` makes it a {kind} anyway")
         if kind == "text" and not wanted and (reason := self._surprise(forms)):
             note(f"{source}: the column {self.name!r} stays text, because {reason}")
         if kind == "vector":
@@ -109,7 +115,10 @@ class Survey:
         if len(cell) > 40:
             return "text"
         if found := _FORMS.fullmatch(cell):
-            return "code" if found.lastgroup == "long" and abs(int(cell)) >= 1 << 63 else str(found.lastgroup)
+            form = str(found.lastgroup)
+            if form in ("point", "comma") and isinstance(values.exact_number(cell.replace(",", ".")), decimal.Decimal):
+                return f"precise_{form}"
+            return "code" if form == "long" and abs(int(cell)) >= 1 << 63 else form
         if found := values.MOMENT.fullmatch(cell):
             try:
                 return "timestamptz" if values.moment(cell).tzinfo else "timestamp" if found[2] else "date"
@@ -125,10 +134,10 @@ class Survey:
             return "boolean"
         if isinstance(value, int):
             return "short" if abs(value) < 10**15 else "long" if abs(value) < 1 << 63 else "huge"
-        if isinstance(value, list) and value and type(value[0]) in (int, float):
-            form = self._form_of_list(len(value), has_fractions=any(type(each) is float for each in value))
+        if isinstance(value, list) and value and type(value[0]) in (int, float, decimal.Decimal):
+            form = self._form_of_list(len(value), has_fractions=any(type(each) in _FRACTIONS for each in value))
             return "vector" if form == "vector" else "json"
-        return "point" if isinstance(value, float) else "json"
+        return _FRACTIONS.get(type(value), "json")
 
     def _form_of_list(self, length: int, *, has_fractions: bool) -> str:
         self._lengths[length] += 1
@@ -151,6 +160,12 @@ class Survey:
     def _is_point_unclear(self, forms: set[str]) -> bool:
         """Where spreadsheets separate by semicolons, they write a thousand as 1.000."""
         return self._separator == ";" and forms - {"short"} == {"point_or_thousands"}
+
+    def _doubt(self, forms: set[str], kind: str) -> str | None:
+        """Why a column may not mean the numbers that this type would read."""
+        if kind in ("bigint", "float8", "numeric") and self._is_point_unclear(forms):
+            return f"{self._examples['point_or_thousands']}, {_UNCLEAR['point_or_thousands']}"
+        return f"{self._examples['code']}, which is no plain integer" if kind == "bigint" and "code" in forms else None
 
     def _surprise(self, forms: set[str]) -> str | None:
         """Why a column that has mostly numbers or dates is not typed."""

@@ -24,7 +24,9 @@ _MARKS = (
 _SIGNATURES = {b"PK\x03\x04": "a ZIP archive or a workbook", b"\xd0\xcf\x11\xe0": "a workbook", b"PAR1": "Parquet"}
 _UNDECODED = re.compile("[\udc80-\udcff]")
 # How other code pages look as Windows-1252: runs of accented letters, or signs and rare letters within words.
-_NOT_WESTERN = re.compile("[\xc0-\xff]{4}|[\udc80-\udcffƒˆ˜ŽžÞþ¤¦¨¯¸]|[A-Za-z][‚„†‡‰‹›¡¢£¥§©ª«¬±³µ¶¹»¼½¾¿÷Ÿ]+[a-z]")
+_NOT_WESTERN = re.compile(
+    "[\xc0-\xff]{4}|[\udc80-\udcffƒˆ˜ŽžÞþ¤¦¨¯¸]|[A-Za-z][‚„†‡‰‹›¡¢£¥§©ª«¬±³µ¶¹»¼½¾¿÷Ÿ]+[a-z\xe0-\xff]"
+)
 _ADVICE = "Name the file's encoding in the option `encoding`, such as cp1250, cp1251 or shift_jis"
 
 

@@ -51,22 +51,32 @@ def text(value: Any) -> str:
     return result
 
 
+def exact_number(printed: str) -> float | decimal.Decimal:
+    """A float, unless that would lose digits."""
+    number = float(printed)
+    if repr(number) == printed or decimal.Decimal(repr(number)) == decimal.Decimal(printed):
+        return number
+    return decimal.Decimal(printed)
+
+
+def parse_json(printed: str) -> Any:
+    return json.loads(printed, parse_float=exact_number)
+
+
 def as_json(value: Any) -> str:
-    return json.dumps(_finite(value), ensure_ascii=False, default=str)
+    """Unlike json.dumps(), it keeps the digits of a Decimal, and writes NaN as null."""
+    if isinstance(value, dict):
+        return "{" + ", ".join(f"{as_json(str(key))}: {as_json(each)}" for key, each in value.items()) + "}"
+    if isinstance(value, (list, tuple)):
+        return "[" + ", ".join(map(as_json, value)) + "]"
+    if isinstance(value, (float, decimal.Decimal)):
+        return str(value) if decimal.Decimal(value).is_finite() else "null"
+    return json.dumps("\\x" + value.hex() if isinstance(value, bytes) else value, ensure_ascii=False, default=str)
 
 
 def json_text(value: Any) -> str:
     """For a cell that holds JSON as its text."""
-    return text(as_json(json.loads(value)))
-
-
-def _finite(value: Any) -> Any:
-    """JSON has no NaN."""
-    if isinstance(value, dict):
-        return {key: _finite(each) for key, each in value.items()}
-    if isinstance(value, (list, tuple)):
-        return [_finite(each) for each in value]
-    return None if isinstance(value, float) and not math.isfinite(value) else value
+    return text(as_json(parse_json(value)))
 
 
 def _number(value: Any) -> decimal.Decimal:
