@@ -1983,6 +1983,7 @@ ${end}`);
     "/collections/{collection}/truncate_unapplied_wal": "POST",
     "/collections/{collection}/vectors/{vector_name}": "PUT DELETE",
     "/healthz": "GET",
+    "/inference/embed": "POST",
     "/issues": "GET DELETE",
     "/livez": "GET",
     "/locks": "GET POST",

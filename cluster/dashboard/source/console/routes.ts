@@ -73,6 +73,7 @@ const METHODS: Record<string, string> = {
 	"/collections/{collection}/truncate_unapplied_wal": "POST",
 	"/collections/{collection}/vectors/{vector_name}": "PUT DELETE",
 	"/healthz": "GET",
+	"/inference/embed": "POST",
 	"/issues": "GET DELETE",
 	"/livez": "GET",
 	"/locks": "GET POST",
