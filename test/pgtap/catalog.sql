@@ -13,8 +13,8 @@ ORDER BY amname, opcname;
 
 SELECT is_empty($$
 	SELECT p.oid::regprocedure FROM pg_proc p JOIN member ON (classid, objid) = ('pg_proc'::regclass, p.oid)
-	WHERE prosecdef OR NOT has_function_privilege('public', p.oid, 'execute') $$,
-	'no function has its owner''s rights, each may be called by all');
+	WHERE prosecdef OR has_function_privilege('public', p.oid, 'execute') = (proname = 'vecext_embed') $$,
+	'no function has its owner''s rights, and all may call each one that costs no money');
 SELECT is_empty($$
 	SELECT p.oid::regprocedure FROM pg_proc p JOIN member ON (classid, objid) = ('pg_proc'::regclass, p.oid)
 	WHERE prolang = (SELECT oid FROM pg_language WHERE lanname = 'c') AND probin <> '$libdir/vecext' $$,

@@ -23,10 +23,19 @@ CREATE OR REPLACE FUNCTION vecext_embedding_is_stale(stamp bigint, model text, e
 CREATE OR REPLACE FUNCTION vecext_text_chunks(input text, size integer DEFAULT 1000, overlap integer DEFAULT 0) RETURNS SETOF text
 	AS 'MODULE_PATHNAME', 'vecext_text_chunks' LANGUAGE C IMMUTABLE STRICT PARALLEL SAFE COST 100 ROWS 10;
 
--- It is not in vecext_fdw, which cannot name the type vector. Its cost is low, because only the first call is slow.
-CREATE OR REPLACE FUNCTION vecext_embed(model text, input text) RETURNS vector
-	AS 'MODULE_PATHNAME', 'vecext_embed' LANGUAGE C STABLE STRICT PARALLEL RESTRICTED;
-REVOKE ALL ON FUNCTION vecext_embed(text, text) FROM PUBLIC;
+-- A second run must keep the grants.
+DO $$
+BEGIN
+	IF EXISTS (SELECT FROM pg_catalog.pg_proc
+		WHERE proname OPERATOR(pg_catalog.=) 'vecext_embed' AND probin OPERATOR(pg_catalog.=) 'MODULE_PATHNAME') THEN
+		RETURN;
+	END IF;
+
+	CREATE FUNCTION vecext_embed(model text, input text) RETURNS vector
+		AS 'MODULE_PATHNAME', 'vecext_embed' LANGUAGE C STABLE STRICT PARALLEL RESTRICTED;
+	REVOKE ALL ON FUNCTION vecext_embed(text, text) FROM PUBLIC;
+END
+$$;
 
 COMMENT ON FUNCTION vecext_embedding_input(text[]) IS 'the text that an embedded column sends to its model';
 COMMENT ON FUNCTION vecext_embedding_stamp(text, vector, text[]) IS 'hash of a model, a vector and its texts';
