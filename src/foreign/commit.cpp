@@ -310,10 +310,10 @@ struct SnapshotCheck {
 
 std::span<const SnapshotCheck> snapshot_checks(SentRows sent)
 {
+	if (!has_target_with([](const RemoteTable &table) { return versions_in_snapshot(table, {}).has_value(); }))
+		return {};
 	ArenaVector<SnapshotCheck> checks;
 	checks.init(pg::context_arena(CurrentMemoryContext), 0);
-	if (!has_target_with([](const RemoteTable &table) { return versions_in_snapshot(table, {}).has_value(); }))
-		return checks;
 	ArenaVector<IdBytes> ids{};
 	const WriteTarget *target = nullptr;
 	const auto end_part = [&] {
@@ -329,7 +329,7 @@ std::span<const SnapshotCheck> snapshot_checks(SentRows sent)
 		ids.push_back(row.id);
 	});
 	end_part();
-	return checks;
+	return {checks.begin(), checks.end()};
 }
 
 void check_snapshot(const SnapshotCheck &check)

@@ -195,7 +195,7 @@ std::span<const uint64> leaders_of(const RemoteTable &table)
 	if (failure.sqlstate != 0 && !is_old_server(failure))
 		raise_failure(failure);
 	std::ranges::sort(leaders);
-	return leaders;
+	return {leaders.begin(), leaders.end()};
 }
 
 bool note_overwritten(const RemoteTable &table, const PointName &point, int64 first_read)
