@@ -12,7 +12,7 @@ namespace {
 /* An open transaction that has called stop_embedding() locks the column's row. */
 constexpr std::chrono::seconds kRegistryPatience{10};
 
-/* Without a column, describe_embeddings() is not even planned. */
+/* EXISTS spares the call of describe_embeddings() for a model without columns. */
 constexpr char kListColumns[] = R"sql(
 SELECT number, relation, column_name::text, coalesce(fault, ''), coalesce(problem, ''), coalesce(dimensions, 0)::bigint,
 	sql ->> 'rows', sql ->> 'order', sql ->> 'key', sql ->> 'matches', sql ->> 'after', sql ->> 'stale', sql ->> 'input',

@@ -1,8 +1,8 @@
 /*
  * embeddings.cpp: see embeddings.h.
  *
- * These functions read only system catalogs and their own tables. They return the SQL for the user's table, and the
- * caller runs it with its own privileges.
+ * These functions read only system catalogs and their own tables. They return the SQL for the user's table, and never
+ * run it themselves.
  */
 #include "collection/attached/embeddings.h"
 
