@@ -167,11 +167,6 @@ Oid view_named_as(const RemoteTable &table)
 	return OidIsValid(get_namespace_oid(kViewSchema, true)) ? view_named(collection_name_of(table)) : InvalidOid;
 }
 
-Oid view_of_collection(const RemoteTable &table)
-{
-	return has_own_server(table) ? view_named_as(table) : InvalidOid;
-}
-
 uint64 hold_to_collection(const RemoteTable &table)
 {
 	return identity_to_compare(table);

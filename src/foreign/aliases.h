@@ -23,9 +23,6 @@ const char *collection_name_of(const RemoteTable &table);
 /* The view in this database that has the collection's name, or InvalidOid. It may be that of another deployment. */
 Oid view_named_as(const RemoteTable &table);
 
-/* The same, but InvalidOid unless the server is kOwnServer. */
-Oid view_of_collection(const RemoteTable &table);
-
 /* Before several requests that must all reach one collection. Returns its identity. */
 uint64 hold_to_collection(const RemoteTable &table);
 

@@ -21,6 +21,7 @@ extern "C" {
 #include "foreign/remote_read.h"
 #include "foreign/reservations.h"
 #include "foreign/row_locks.h"
+#include "foreign/serial_commits.h"
 #include "foreign/serial_reads.h"
 #include "foreign/shard_keys.h"
 #include "foreign/shard_snapshots.h"
@@ -381,8 +382,11 @@ void reserve_check_and_send()
 	for (const SnapshotCheck &check : snapshot)
 		run_while_reserved([&] { check_snapshot(check); });
 	check_overwritten_points();
-	declare_unreserved_reads();
+	declare_serial_reads();
 	repeat_serial_reads();
+	for (const WriteTarget *target : all_write_targets())
+		if (IsolationIsSerializable() && has_pending_writes(*target, InvalidCommandId))
+			declare_collection_write(target->table, target->remote);
 	/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */
 	PreCommit_on_commit_actions();
 	PreCommit_CheckForSerializationFailure();

@@ -19,13 +19,22 @@ namespace vecext::foreign {
 
 namespace {
 
-/* The view of a collection in this database. */
+/* The view in this database that has the name of a collection. */
 struct OwnView {
 	Oid oid = InvalidOid, owner = InvalidOid;
 	List *tables = NIL;      /* of the Oids that hold its points */
 	bool is_of_peer = false; /* then it reads through the wrapper whenever that is needed */
 
 	const char *name() const { return quote_qualified_identifier(kViewSchema, get_rel_name(oid)); }
+
+	/* For another server than kOwnServer, this takes requests. So callers ask it last. */
+	bool is_of(const RemoteTable &table) const
+	{
+		if (tables == NIL || has_own_server(table))
+			return tables != NIL;
+		const std::optional<Endpoint> own = own_endpoint(owner);
+		return own && is_same_collection(table, {*own, collection_name_of(table)});
+	}
 
 	bool has_lock(LOCKMODE least) const
 	{
@@ -52,20 +61,15 @@ bool collect_tables(Node *node, void *context)
 	return node && pg::walk_expression(node, collect_tables, context);
 }
 
-OwnView view_with_tables(Oid oid)
+OwnView own_view_of(const RemoteTable &table)
 {
-	OwnView view = {oid};
+	OwnView view = {view_named_as(table)};
 	if (Relation relation = OidIsValid(view.oid) ? try_relation_open(view.oid, AccessShareLock) : nullptr) {
 		view.owner = relation->rd_rel->relowner;
 		collect_tables(reinterpret_cast<Node *>(get_view_query(relation)), &view);
 		relation_close(relation, AccessShareLock);
 	}
 	return view;
-}
-
-OwnView own_view_of(const RemoteTable &table)
-{
-	return view_with_tables(view_of_collection(table));
 }
 
 [[noreturn]] void refuse_read(const RemoteTable &table, const OwnView &view, const char *reader, const char *writer)
@@ -82,24 +86,20 @@ constexpr char kByTables[] = "its view or table", kByWrapper[] = "a foreign tabl
 
 List *own_tables_of(const RemoteTable &table)
 {
-	return own_view_of(table).tables;
+	const OwnView view = own_view_of(table);
+	return view.is_of(table) ? view.tables : NIL;
 }
 
 List *tables_in_snapshot(const RemoteTable &table, const List *views_read)
 {
-	const OwnView view = view_with_tables(view_named_as(table));
-	if (view.tables == NIL || (view.is_of_peer && !list_member_oid(views_read, view.oid)))
-		return NIL;
-	if (has_own_server(table))
-		return view.tables;
-	const std::optional<Endpoint> own = own_endpoint(view.owner);
-	return own && is_same_collection(table, {*own, collection_name_of(table)}) ? view.tables : NIL;
+	const OwnView view = own_view_of(table);
+	return (!view.is_of_peer || list_member_oid(views_read, view.oid)) && view.is_of(table) ? view.tables : NIL;
 }
 
 bool has_written_own_tables(const RemoteTable &table)
 {
 	const OwnView view = own_view_of(table);
-	return !view.is_of_peer && view.has_lock(RowExclusiveLock);
+	return !view.is_of_peer && view.has_lock(RowExclusiveLock) && view.is_of(table);
 }
 
 void refuse_tables_behind_pending_rows(const QueryDesc *query)
@@ -112,7 +112,7 @@ void refuse_tables_behind_pending_rows(const QueryDesc *query)
 		const OwnView view = own_view_of(target->remote);
 		ListCell *cell;
 		foreach (cell, view.is_of_peer ? NIL : query->plannedstmt->rtable)
-			if (list_member_oid(view.tables, lfirst_node(RangeTblEntry, cell)->relid))
+			if (list_member_oid(view.tables, lfirst_node(RangeTblEntry, cell)->relid) && view.is_of(target->remote))
 				refuse_read(target->remote, view, kByTables, kByWrapper);
 	}
 }
@@ -128,7 +128,7 @@ void refuse_scan_behind_own_tables(const RemoteTable &table, CommandId command)
 
 void refuse_own_locks(const RemoteTable &table)
 {
-	if (const OwnView view = own_view_of(table); view.has_lock(RowShareLock))
+	if (const OwnView view = own_view_of(table); view.has_lock(RowShareLock) && view.is_of(table))
 		ereport(ERROR, (errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
 						errmsg("a transaction cannot both lock and write collection \"%s\"", table.collection),
 						errhint("The view %s has taken locks. Use only the foreign table for writes and FOR UPDATE.",

@@ -2,8 +2,8 @@
  * own_tables.h: refuses what cannot work when a transaction reaches a collection both through the wrapper and through
  * the tables of this database.
  *
- * The refusals apply only to the server kOwnServer. Rows of the wrapper wait in the session until COMMIT, and vecextd
- * sees the tables' rows only after it. They raise 0A000.
+ * Rows of the wrapper wait in the session until COMMIT, and vecextd sees the tables' rows only after it. The refusals
+ * raise 0A000. They apply to every server that reaches this database's node or cluster.
  */
 #pragma once
 
@@ -18,8 +18,8 @@ namespace vecext::foreign {
 /* The Oids of the tables below the collection's view in this database. */
 List *own_tables_of(const RemoteTable &table);
 
-/* The same under any server that reaches the collection, if the transaction may have read them. On a peer, their view
- * must be among `views_read`, a list of Oids. A single node's views bypass this library, so they always count. */
+/* The same, if the transaction may have read them. On a peer, their view must be among `views_read`, a list of Oids.
+ * A single node's views bypass this library, so they always count. */
 List *tables_in_snapshot(const RemoteTable &table, const List *views_read);
 
 /* Whether this transaction has locked them for writing, on a single node. */

@@ -188,7 +188,9 @@ void RemoteRead::fetch(rows::Read kind)
 	}
 	if (reply.sqlstate == 0 && request_.serial)
 		note_answer(request_.serial, {"POST", path_, message_.bytes()},
-					kind == rows::Read::kGroups ? request_.additions.count : request_.columns->count(), reply.body);
+					{kind == rows::Read::kGroups ? request_.additions.count : request_.columns->count(),
+					 request_.key_place, kind == rows::Read::kNearest},
+					reply.body);
 	MemoryContextSwitchTo(before);
 	if (reply.sqlstate != 0 && request_.failure) {
 		*request_.failure = reply;

@@ -59,6 +59,7 @@ struct ReadRequest {
 	bool sorted_above = false; /* a node above puts late rows in their places (search/plan/late_rows.h) */
 	ReadCounters *counters = nullptr;
 	SerialTable *serial = nullptr; /* then serial_reads.h notes the answers */
+	int key_place = -1;            /* of the shard key among the columns, for `serial` */
 	Reply *failure = nullptr;      /* then a failed request ends the read, and is stored here instead of being raised */
 
 	static constexpr uint64 kUsualLimit = 256;

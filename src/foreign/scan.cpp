@@ -217,13 +217,14 @@ private:
 								  named.keys ? StoredVersions(table_, key_column(), {named.ids}).sorted() : now);
 	}
 
-	/* A request that the COMMIT repeats needs no snapshot. Nor do named ids, whose versions tell all. But with shard
-	 * keys, only the snapshot's answer tells which points they name. */
+	/* Named ids need no snapshot, because their versions tell all. But with shard keys, only the snapshot's answer
+	 * tells which points they name. A search that the COMMIT repeats is judged by the snapshot too. */
 	void remember_request(ReadRequest *request)
 	{
 		count_serial_scan();
-		request->serial = is_search() ? nullptr : serial_;
-		is_open_scan_ = (!request->ids || key_) && !request->serial;
+		request->serial = serial_;
+		request->key_place = key_place_;
+		is_open_scan_ = !request->ids || key_ || (serial_ && is_search());
 		std::span<const uint64> keys;
 		if (is_open_scan_)
 			keys = begin_open_scan(plan_.table, plan_.user, key_column(), *request);

@@ -15,6 +15,8 @@ extern "C" {
 
 #include <span>
 
+#include "foreign/aliases.h"
+
 namespace vecext::foreign {
 
 namespace {
@@ -46,7 +48,30 @@ void declare_read(Relation table)
 	conflict_with_open_writers(table, GetTransactionSnapshot());
 }
 
+/* Null if it has been dropped. */
+Relation open_stand_in(Oid foreign_table, const RemoteTable &remote)
+{
+	const Oid view = view_named_as(remote);
+	return try_relation_open(OidIsValid(view) ? view : foreign_table, AccessShareLock);
+}
+
 } /* namespace */
+
+void declare_collection_read(Oid foreign_table, const RemoteTable &remote)
+{
+	if (Relation stand_in = open_stand_in(foreign_table, remote)) {
+		PredicateLockRelation(stand_in, GetTransactionSnapshot());
+		relation_close(stand_in, AccessShareLock);
+	}
+}
+
+void declare_collection_write(Oid foreign_table, const RemoteTable &remote)
+{
+	if (Relation stand_in = open_stand_in(foreign_table, remote)) {
+		CheckForSerializableConflictIn(stand_in, nullptr, InvalidBlockNumber);
+		relation_close(stand_in, AccessShareLock);
+	}
+}
 
 /* PostgreSQL would take a transaction without local writes for one that has read only from its snapshot. So this one
  * declares a write to the foreign table, where nobody holds a predicate lock. */

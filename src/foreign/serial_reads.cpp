@@ -19,6 +19,7 @@ extern "C" {
 #include "foreign/row_log.h"
 #include "foreign/serial_commits.h"
 #include "foreign/shard_keys.h"
+#include "foreign/shard_snapshots.h"
 #include "foreign/transaction.h"
 #include "pg/arena.h"
 
@@ -42,7 +43,8 @@ constexpr size_t kPointsAtOnce = 3000;
 struct LoggedRead {
 	const SerialTable *table;
 	uint64 digest;
-	int fields, bytes;
+	AnswerShape shape;
+	int bytes;
 };
 
 /* All in TopTransactionContext. */
@@ -72,6 +74,19 @@ uint64 digest_of_answer(std::string_view answer, int fields)
 					errhint("Try the transaction again.")));
 }
 
+std::span<PointName> points_in_answer(std::string_view answer, const AnswerShape &shape)
+{
+	rows::Reader in(answer);
+	in.number();
+	in.field();
+	ArenaVector<PointName> points;
+	points.init(pg::context_arena(CurrentMemoryContext), 0);
+	for (RemoteRow row{}; read_row(in, shape.fields, &row);)
+		points.push_back(
+			remembered_point(row.name.id, shape.key_place < 0 ? std::nullopt : row.field(shape.key_place)));
+	return {points.begin(), points.end()};
+}
+
 /* Returns the place of the next one. */
 int64 repeat_read_at(int64 place)
 {
@@ -82,8 +97,11 @@ int64 repeat_read_at(int64 place)
 	serial.log.read(start, path, read.bytes);
 	const Request request = {"POST", path, std::string_view(path, read.bytes).substr(strlen(path) + 1)};
 	const std::string_view answer = send_request(read.table->remote.endpoint, request);
-	if (digest_of_answer(answer, read.fields) != read.digest)
-		refuse_changed_read(*read.table);
+	if (digest_of_answer(answer, read.shape.fields) != read.digest) {
+		if (!read.shape.is_search)
+			refuse_changed_read(*read.table);
+		check_found_again(read.table->table, read.table->user, points_in_answer(answer, read.shape));
+	}
 	return start + read.bytes;
 }
 
@@ -122,12 +140,12 @@ void note_serial_read(SerialTable *table)
 		table->next_read = std::exchange(serial.read, table);
 }
 
-void note_answer(SerialTable *table, const Request &request, int fields, std::string_view answer)
+void note_answer(SerialTable *table, const Request &request, AnswerShape shape, std::string_view answer)
 {
 	const Message sent;
 	sent.append(request.path, strlen(request.path) + 1);
 	sent.append(request.body);
-	const LoggedRead head = {table, digest_of_answer(answer, fields), fields, sent.text->len};
+	const LoggedRead head = {table, digest_of_answer(answer, shape.fields), shape, sent.text->len};
 	serial.log.append({reinterpret_cast<const char *>(&head), sizeof(head)}, sent.bytes());
 	note_serial_read(table);
 }
@@ -161,11 +179,13 @@ void await_turns_of_reads()
 		await_turn(table->remote);
 }
 
-void declare_unreserved_reads()
+void declare_serial_reads()
 {
-	for (const SerialTable *table = serial.read; table; table = table->next_read)
+	for (const SerialTable *table = serial.read; table; table = table->next_read) {
+		declare_collection_read(table->table, table->remote);
 		if (hold_on(table->remote) == Hold::kNothing)
 			declare_read_through(table->table, own_tables_of(table->remote));
+	}
 }
 
 void repeat_serial_reads()

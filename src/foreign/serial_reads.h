@@ -4,9 +4,10 @@
  * The COMMIT repeats them while it has the turns of their collections. If all answers are the same, the whole
  * transaction could have run at that moment. That covers aggregates and new points too.
  *
- * A repeated search may find other points although nothing has changed. So only the versions of its points are read
- * again, and shard_snapshots.h guards those that the transaction overwrites. Each takes about 70 bytes. The requests
- * take work_mem, and then a temporary file. All reads outlast a rollback to a savepoint.
+ * A repeated search may find other points although nothing has changed. So it fails only if a point that it returned
+ * has changed, or if it now finds one that is newer than the transaction's snapshot (shard_snapshots.h). A returned
+ * point takes about 70 bytes. The requests take work_mem, and then a temporary file. All reads outlast a rollback to a
+ * savepoint.
  */
 #pragma once
 
@@ -21,8 +22,13 @@ struct SerialTable;
 /* Valid until the transaction ends. `key_column` is empty for none. */
 SerialTable *serial_table(Oid table, Oid user, std::string_view key_column);
 
-/* Each row of the answer has so many fields. */
-void note_answer(SerialTable *table, const Request &request, int fields, std::string_view answer);
+struct AnswerShape {
+	int fields;    /* of each row */
+	int key_place; /* among them, or -1 */
+	bool is_search;
+};
+
+void note_answer(SerialTable *table, const Request &request, AnswerShape shape, std::string_view answer);
 
 /* After any read that has succeeded, even a search without rows. */
 void note_serial_read(SerialTable *table);
@@ -43,9 +49,8 @@ void want_turns_of_reads();
  * commit again. */
 void await_turns_of_reads();
 
-/* Makes this transaction a reader of this database's tables of the collections that no reservation holds. It comes
- * before the repetition (serial_commits.h). */
-void declare_unreserved_reads();
+/* Tells PostgreSQL of the collections that were read. It comes before the repetition (serial_commits.h). */
+void declare_serial_reads();
 
 /* Raises 40001 if an answer or a point of a search has changed. */
 void repeat_serial_reads();

@@ -44,6 +44,8 @@ struct ScannedTable {
 	bool has_asked = false;                  /* a cancel leaves it false */
 	ScannedTable *next = nullptr;
 
+	bool can_check() const { return lacks_snapshot || first_new_shard; } /* a server before 0.5.0 has neither */
+
 	auto snapshots_of(uint64 key_hash) const
 	{
 		return std::ranges::equal_range(snapshots, key_hash, {}, &ShardSnapshot::key_hash);
@@ -83,6 +85,14 @@ bool shows_writer(std::string_view snapshot, std::string_view writer)
 	if (in.has_failed() || of_row.has_failed())
 		refuse_answer();
 	return is_shown;
+}
+
+ScannedTable *find_scanned_table(Oid table, Oid user)
+{
+	ScannedTable *known = scanned.tables;
+	while (known && (known->table != table || known->user != user))
+		known = known->next;
+	return known;
 }
 
 ScannedTable *add_scanned_table(Oid table, Oid user, std::string_view key_column)
@@ -168,9 +178,7 @@ void check_writers(const ScannedTable &table, std::span<const PointName> points)
 std::span<const uint64> begin_open_scan(Oid table, Oid user, std::string_view key_column, const ReadRequest &scan)
 {
 	user = OidIsValid(user) ? user : GetUserId();
-	ScannedTable *known = scanned.tables;
-	while (known && (known->table != table || known->user != user))
-		known = known->next;
+	ScannedTable *known = find_scanned_table(table, user);
 	known = known ? known : add_scanned_table(table, user, key_column);
 	scanned.count++;
 	return !known->has_asked || scan.has_key ? take_snapshots(known, scan) : std::span<const uint64>();
@@ -202,8 +210,7 @@ bool note_overwritten(const RemoteTable &table, const PointName &point, int64 fi
 {
 	bool is_noted = false;
 	for (ScannedTable *read = scanned.tables; read; read = read->next)
-		if (read->first_scan < first_read && (read->lacks_snapshot || read->first_new_shard) &&
-			is_same_collection(read->remote, table)) {
+		if (read->first_scan < first_read && read->can_check() && is_same_collection(read->remote, table)) {
 			read->overwritten.push_back(point);
 			is_noted = true;
 		}
@@ -219,6 +226,14 @@ void check_overwritten_points()
 			run_while_reserved(
 				[&] { check_writers(*table, points.subspan(first, Min(kWritersAtOnce, points.size() - first))); });
 	}
+}
+
+void check_found_again(Oid table, Oid user, std::span<PointName> points)
+{
+	const ScannedTable *known = find_scanned_table(table, user);
+	std::ranges::sort(points, {}, &PointName::id);
+	for (size_t first = 0; known && known->can_check() && first < points.size(); first += kWritersAtOnce)
+		check_writers(*known, points.subspan(first, Min(kWritersAtOnce, points.size() - first)));
 }
 
 void end_shard_snapshots()

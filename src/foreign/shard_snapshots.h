@@ -36,6 +36,9 @@ bool note_overwritten(const RemoteTable &table, const PointName &point, int64 fi
 /* Raises 40001 if such a point was written after the snapshot, or if its shard has a new leader. */
 void check_overwritten_points();
 
+/* The same for the points that a repeated search of that table has found. It sorts them. */
+void check_found_again(Oid table, Oid user, std::span<PointName> points);
+
 void end_shard_snapshots();
 
 } /* namespace vecext::foreign */

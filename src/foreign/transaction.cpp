@@ -33,7 +33,7 @@ void check_reads_without_rows()
 		refuse_serial_snapshot_reads();
 		check_row_locks();
 	}
-	declare_unreserved_reads();
+	declare_serial_reads();
 	if (has_written || serial_scans() > 1) {
 		await_turns_of_reads();
 		repeat_serial_reads();

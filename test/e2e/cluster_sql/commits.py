@@ -289,12 +289,11 @@ def test_a_random_write_fails_only_if_its_own_point_has_changed(servers, pair, s
             third("INSERT INTO noise DEFAULT VALUES")  # later snapshots then list the rival as running
         other("COMMIT")
         story = f"seed {seed}, turn {turn}: {level}, {reads}, {changed} changed, {written} of {table} written"
-        is_checked = level == "REPEATABLE READ" or any(read.endswith(NEAREST) and not ids for read, ids in reads)
         was_covered = any(not ids or written in ids for _, ids in reads)
         adds = written < CROWD and draw.random() < 0.5
         try:
             sql(f"{ADD.format(table, written) if adds else upsert_points(table, [written], 2)}; COMMIT")
-            assert not (written in changed and was_covered and is_checked), f"{story}: it commits"
+            assert not (written in changed and was_covered), f"{story}: it commits"
         except psycopg.errors.SerializationFailure:
             sql("ROLLBACK")
             assert written in changed or level == "SERIALIZABLE", f"{story}: it fails"
@@ -392,15 +391,12 @@ def run_serial_step(sql, schema, step, value):
 
 
 def explains(order, stored, steps, results):
-    """Whether the transactions would read the same, one after the other. Of a search, only its points count."""
+    """Whether the transactions would read the same, one after the other."""
     state = {bank: dict(points) for bank, points in stored.items()}
     for own in order:
         for (kind, bank, points), result in zip(steps[own], results[own], strict=True):
             if kind == "write":
                 state[bank][points] = own + 1
-            elif kind.endswith("search"):
-                if not result.items() <= state[bank].items():
-                    return False
             elif result != {point: n for point, n in state[bank].items() if not points or point in points}:
                 return False
     return True
@@ -440,7 +436,7 @@ def test_random_serializable_transactions_have_an_order(servers, seeds):
         draw = random.Random(f"{seed} {turn}")
         open_accounts(servers[0], with_vectors=True)
         banks = draw.sample(list(BANKS), draw.randrange(1, 3))
-        schemas = [draw.choice(SCHEMAS) for _ in sessions]
+        schemas = [draw.choice(WAYS) for _ in sessions]
         steps = {own: serial_steps(draw, own, banks) for own in range(len(sessions))}
         results = interleave(draw, sessions, schemas, steps)
         case = f"seed {seed}, turn {turn}: {schemas} ran {steps}, and committed {results}"
@@ -558,9 +554,9 @@ def test_a_serializable_transaction_that_is_alone_commits(pair, seeds):
     sql, added = pair[0], 0
     for seed, turn in itertools.product(seeds, range(20)):
         draw = random.Random(f"{seed} {turn}")
-        reads = [f"TABLE {draw.choice(SCHEMAS)}.{bank}" for bank in BANKS]
+        reads = [f"TABLE {draw.choice(WAYS)}.{bank}" for bank in BANKS]
         banks = draw.sample(list(BANKS), draw.randint(1, 2))
-        writes = [ADD.format(f"{draw.choice(SCHEMAS)}.{bank}", 1) for bank in banks]
+        writes = [ADD.format(f"{draw.choice(WAYS)}.{bank}", 1) for bank in banks]
         sql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; {'; '.join(reads + writes)}; COMMIT")
         added += len(writes)
     same(sum(sql.one(f"SELECT sum(payload['n']::int) FROM qdrant.{bank}") for bank in BANKS), added)
@@ -723,6 +719,37 @@ def test_a_serializable_search_hides_no_skew(pair):
     viewer(f"{begin}; TABLE qdrant.west")
     searcher(f"{begin}; {search}; {ADD.format('banks.west', 1)}; COMMIT")
     viewer.refuses("40001", f"{ADD.format('qdrant.east', 1)}; COMMIT")
+
+
+def test_of_two_searches_that_each_add_a_nearer_point_one_commits(servers, pair):
+    for schemas in itertools.product(WAYS, repeat=2):
+        open_accounts(servers[0], with_vectors=True)
+        for point, sql, schema in zip((7, 8), pair, schemas, strict=True):
+            table = f"{schema}.east"
+            sql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT id FROM {table} {NEAREST}")
+            sql(upsert_points(table, [point], 1))
+        pair[0]("COMMIT")
+        pair[1].refuses("40001", "COMMIT")
+
+
+def test_write_skew_through_a_collection_and_an_own_table_is_refused(servers):
+    sessions, begin = [Session(servers[0]), Session(servers[0])], "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    sessions[0]("CREATE TABLE banks.own AS SELECT 0 AS n")
+    for reader, writer in itertools.product(("banks", "again"), repeat=2):
+        for first, second in (sessions, sessions[::-1]):
+            sessions[0](f"{begin}; TABLE {reader}.east; UPDATE banks.own SET n = n + 1")
+            sessions[1](f"{begin}; TABLE banks.own; {ADD.format(f'{writer}.east', 1)}")
+            first("COMMIT")
+            second.refuses("40001", "COMMIT")
+
+
+def test_no_server_hides_a_write_through_a_nodes_view(node):
+    sql = Session(node)
+    sql.create("mixed")
+    import_from(sql, "by_hand", node, "secret", "mixed")
+    for first, second in itertools.permutations(("qdrant", "by_hand")):
+        sql.refuses("0A000", f"BEGIN; INSERT INTO {first}.mixed (id) VALUES (1); TABLE {second}.mixed")
+        sql("ROLLBACK")
 
 
 def test_a_search_without_rows_is_a_read_for_a_nodes_views(node):
