@@ -113,7 +113,7 @@ add_part(grpc api/grpc OPTIONS -Wno-deprecated-declarations)
 # No search or update spends its time in the rest. It comes last, because the linker keeps the first copy of a template.
 file(GLOB node_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 list(FILTER node_sources EXCLUDE REGEX "/main\\.cpp$")
-add_part(control consensus maintenance resharding inference embedding FILES ${node_sources} OPTIONS $<$<CONFIG:RelWithDebInfo>:-O1>)
+add_part(control consensus maintenance resharding inference embedding source FILES ${node_sources} OPTIONS $<$<CONFIG:RelWithDebInfo>:-O1>)
 add_part(config config OPTIONS $<$<CONFIG:RelWithDebInfo>:-O0>)
 
 take_files(protos proto api/grpc/proto)

@@ -57,6 +57,8 @@
 #include "replication/replication.h"
 #include "snapshot/snapshots.h"
 #include "snapshot/takeover.h"
+#include "source/figures.h"
+#include "source/follower.h"
 #include "telemetry/process.h"
 #include "telemetry/traces.h"
 
@@ -254,11 +256,14 @@ auto database_figures(const std::shared_ptr<postgres::Pool> &pool,
 		[pool](model::Deadline deadline) { return collection::count_pending(*pool, deadline); });
 	const auto recalls = std::make_shared<postgres::CachedFigure<model::VectorRecalls>>(
 		[toc](model::Deadline deadline) { return expected_recalls(*toc, deadline); });
-	return [pool, dispatcher, pending, recalls] {
+	const auto subscribed = std::make_shared<postgres::CachedFigure<model::SubscriptionFigures>>(
+		[pool](model::Deadline deadline) { return source::read_figures(*pool, deadline); });
+	return [pool, dispatcher, pending, recalls, subscribed] {
 		model::DatabaseFigures figures{postgres::statement_times(), pool->connection_counts()};
 		if (dispatcher->has_database()) {
 			figures.pending = pending->read();
 			figures.recalls = recalls->read();
+			figures.subscribed = subscribed->read().value_or(model::SubscriptionFigures());
 		}
 		return figures;
 	};
@@ -422,6 +427,7 @@ Node::Node(const Settings &settings)
 			start_alone();
 		start_snapshots();
 		start_embedding();
+		start_following();
 		start_apis();
 		if (!settings.storage.recovery_mode)
 			snapshots_->start_schedule();
@@ -514,6 +520,17 @@ void Node::start_embedding()
 		settings_, pool_, [quota = toc_->quota()] { quota->check_growth(); });
 }
 
+void Node::start_following()
+{
+	if (!postgres_ || settings_.cluster.enabled || settings_.storage.recovery_mode)
+		return;
+	follower_ = std::make_unique<source::Follower>(settings_.source, postgres_->conninfo(), postgres_->files(),
+												   [quota = toc_->quota()] {
+													   quota->check_growth();
+													   postgres::require_disk_room();
+												   });
+}
+
 void Node::start_apis()
 {
 	const config::ServiceSettings &service = settings_.service;
@@ -559,6 +576,7 @@ void Node::stop_apis()
 void Node::stop()
 {
 	stop_apis();
+	follower_.reset();
 	if (embedded_columns_)
 		embedded_columns_->stop();
 	embedded_columns_.reset();

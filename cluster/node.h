@@ -37,6 +37,9 @@ class Replication;
 namespace snapshot {
 class Snapshots;
 }
+namespace source {
+class Follower;
+}
 namespace telemetry {
 class Traces;
 }
@@ -65,6 +68,7 @@ private:
 	void import_as_single_node();
 	void start_snapshots();
 	void start_embedding();
+	void start_following();
 	void start_apis();
 	std::string start_postgres();
 	void open_collections(const std::string &conninfo);
@@ -90,6 +94,7 @@ private:
 	std::shared_ptr<dispatch::Cluster> cluster_;
 	std::shared_ptr<inference::Embedder> embedder_;
 	std::shared_ptr<embedding::EmbeddedColumns> embedded_columns_; /* null on a peer */
+	std::unique_ptr<source::Follower> follower_;                   /* null on a peer, and with an external server */
 	std::shared_ptr<dispatch::Dispatcher> dispatcher_;
 	std::shared_ptr<snapshot::Snapshots> snapshots_;
 	std::shared_ptr<const auth::Authenticator> authenticator_;

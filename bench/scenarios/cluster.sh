@@ -67,6 +67,15 @@ scenario_embedding() {
 	measure_nodes embedded_columns.py
 }
 
+## source            following a source: the first copy beside a plain subscription, lag and a resync; 30,000 and 300,000 x 768
+scenario_source() {
+	install_requirements bench/cluster
+	SOURCE_BIN=$(bash -c 'for part in tap other_postgresql; do . "test/harness/$part.sh"; done; tap_finished=yes
+		conda_postgresql 18 pgvector >&2 && echo "$prefix/bin"' source) || fail "PostgreSQL 18 with pgvector cannot be installed"
+	export SOURCE_BIN
+	measure_nodes search_replica.py
+}
+
 ## replicas          three peers beside one node: searches, upserts, delays after faults, catching up (root)
 scenario_replicas() { measure_nodes replicas.py; }
 
@@ -101,7 +110,8 @@ scenario_dashboard() {
 
 measure_nodes() { # SCRIPT ARGUMENT...
 	build_vecextd
-	PYTHONPATH=test/e2e/cluster:test/e2e/python:test/e2e/dashboard:test/e2e/cluster_sql:test/e2e/embedded python "bench/cluster/$1" "${@:2}"
+	PYTHONPATH=test/e2e/cluster:test/e2e/python:test/e2e/dashboard:test/e2e/cluster_sql:test/e2e/embedded:test/e2e/source \
+		python "bench/cluster/$1" "${@:2}"
 }
 
 ## whole-requests    the servers' CPU time for loads, searches and large answers; 30,000 real embeddings with texts

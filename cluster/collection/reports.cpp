@@ -125,6 +125,10 @@ model::CollectionInfo local_info(const State &state, const IndexBuilds &builds, 
 	info.usage = usage.total();
 	describe_points(state.schema, state.local_points(), state.shards.local().size(), &info);
 	builds.describe(&info);
+	if (state.stored.attached && !state.stored.attached->stall.empty()) {
+		info.status = model::CollectionStatus::kRed;
+		info.optimizer_error = state.stored.attached->stall;
+	}
 	return info;
 }
 

@@ -199,17 +199,24 @@ void read_postgres(const Reader &reader, Layers &layers, PostgresSettings &out)
 		out.settings[name] = value->text;
 }
 
-std::string read_password_file(const std::string &path)
+void read_source(const Reader &reader, Settings &settings)
 {
-	std::ifstream file(path, std::ios::binary);
-	std::array<char, 1024> bytes{};
-	if (!file || file.read(bytes.data(), bytes.size()).bad())
-		throw ConfigError("postgres.password_file: " + path + " cannot be read: " + strerror(errno));
-	std::string password(bytes.data(), file.gcount());
-	password.erase(password.find_last_not_of("\r\n") + 1);
-	if (!file.eof() || password.empty() || password.find_first_of(std::string_view("\n\0", 2)) != password.npos)
-		throw ConfigError("postgres.password_file: " + path + " must hold one line of text, shorter than 1024 bytes");
-	return password;
+	SourceSettings &out = settings.source;
+	reader.read("source.url", out.url);
+	reader.read("source.password_file", out.password_file);
+	reader.read("source.publication", out.publication);
+	reader.read_duration("source.max_lag_sec", out.max_lag, 1);
+	reader.read_duration("source.poll_interval_ms", out.poll_interval, 10, 3'600'000);
+	if (out.url.empty() != out.publication.empty())
+		throw ConfigError("set both source.url and source.publication, or neither");
+	if (out.url.empty())
+		return;
+	if (!settings.postgres.url.empty() || settings.cluster.enabled)
+		throw ConfigError("source.url needs a single node with the embedded server, so leave out postgres.url and "
+						  "cluster.enabled");
+	if (out.max_lag < 2 * out.poll_interval)
+		throw ConfigError("source.max_lag_sec " + std::to_string(out.max_lag.count()) +
+						  " must be at least twice source.poll_interval_ms, because only a poll measures the lag");
 }
 
 void read_sql_port(const Reader &reader, Loaded &loaded)
@@ -233,7 +240,7 @@ void read_sql_port(const Reader &reader, Loaded &loaded)
 		throw ConfigError("set only one of postgres.password and postgres.password_file");
 	out.listen_host = *host;
 	out.listen_port = port.value_or(out.listen_port);
-	out.password = file ? read_password_file(*file) : password.value_or("");
+	out.password = file ? read_password_file("postgres.password_file", *file) : password.value_or("");
 	if (out.password.empty())
 		throw ConfigError("postgres.listen_host " + *host + " needs postgres.password or postgres.password_file");
 }
@@ -343,6 +350,19 @@ void add_files(Layers &layers, const Flags &flags, const std::string &mode, std:
 
 } /* namespace */
 
+std::string read_password_file(const std::string &key, const std::string &path)
+{
+	std::ifstream file(path, std::ios::binary);
+	std::array<char, 1024> bytes{};
+	if (!file || file.read(bytes.data(), bytes.size()).bad())
+		throw ConfigError(key + ": " + path + " cannot be read: " + strerror(errno));
+	std::string password(bytes.data(), file.gcount());
+	password.erase(password.find_last_not_of("\r\n") + 1);
+	if (!file.eof() || password.empty() || password.find_first_of(std::string_view("\n\0", 2)) != password.npos)
+		throw ConfigError(key + ": " + path + " must hold one line of text, shorter than 1024 bytes");
+	return password;
+}
+
 Loaded load(const Flags &flags, const char *const *environment)
 {
 	Layers layers;
@@ -361,6 +381,7 @@ Loaded load(const Flags &flags, const char *const *environment)
 	read_cpu_limits(layers, environment, loaded);
 	read_gpu(Reader(layers), loaded);
 	read_cluster(layers, flags, environment, loaded);
+	read_source(Reader(layers), loaded.settings);
 	refuse_lost_api_key(layers, loaded.settings.service);
 	warn_of_ignored(layers, environment, loaded);
 	return loaded;

@@ -41,4 +41,7 @@ Flags parse_flags(int argc, char **argv, std::optional<int> &exit_status);
 /* `environment` as environ(7): NAME=value, ended by a null pointer. Throws ConfigError. */
 Loaded load(const Flags &flags, const char *const *environment);
 
+/* One line, without its end. `key` is the setting that names the file. Throws ConfigError. */
+std::string read_password_file(const std::string &key, const std::string &path);
+
 } /* namespace vecext::config */

@@ -31,7 +31,7 @@ std::string shown(double number)
 bool is_secret(const std::string &key)
 {
 	return key.find("api_key") != std::string::npos || key.find("secret") != std::string::npos ||
-		   key == "postgres.url" || key == "postgres.api_url" || key == "postgres.embedder_url";
+		   key == "postgres.url" || key == "postgres.api_url" || key == "postgres.embedder_url" || key == "source.url";
 }
 
 } /* namespace */

@@ -171,6 +171,15 @@ struct PostgresSettings {
 	std::string password; /* secret; never empty with a listen_host */
 };
 
+/* The PostgreSQL server whose published tables this node follows (source/README.md). */
+struct SourceSettings {
+	std::string url;           /* secret; "": there is none */
+	std::string password_file; /* read at each connection, so that the password can change */
+	std::string publication;
+	std::chrono::seconds max_lag{300};
+	std::chrono::milliseconds poll_interval{5000};
+};
+
 struct ClusterSettings {
 	bool enabled = false;
 	std::optional<uint64_t> peer_id; /* unset: the stored one, else a random one */
@@ -215,6 +224,7 @@ struct Settings {
 	TlsSettings tls;
 	InferenceSettings inference;
 	PostgresSettings postgres;
+	SourceSettings source;
 	ClusterSettings cluster;
 	SnapshotSettings snapshots;
 	StartupSnapshots startup_snapshots;

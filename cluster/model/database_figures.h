@@ -41,11 +41,27 @@ struct VectorRecall {
 };
 using VectorRecalls = std::vector<VectorRecall>;
 
+struct SubscriptionFigures {
+	struct Subscription {
+		std::string name;
+		bool is_up = false;
+		uint64_t errors = 0;
+	};
+	struct Source {
+		uint64_t lag_seconds = 0, retained_bytes = 0;
+		bool is_stalled = false;
+	};
+
+	std::vector<Subscription> subscriptions;
+	std::optional<Source> source; /* unset unless the node follows one */
+};
+
 struct DatabaseFigures {
 	StatementTimes statements;
 	ConnectionCounts connections;
 	std::optional<PendingPointCounts> pending{}; /* unset when PostgreSQL did not tell */
 	std::optional<VectorRecalls> recalls{};      /* likewise */
+	SubscriptionFigures subscribed{};
 };
 
 } /* namespace vecext::model */

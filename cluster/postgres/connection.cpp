@@ -94,7 +94,7 @@ bool is_failure(const PGresult *result)
 
 } /* namespace */
 
-Connection::Connection(const std::string &conninfo, Deadline deadline, const std::atomic<bool> *ending)
+Connection::Connection(const std::string &conninfo, Deadline deadline, const std::atomic<bool> *ending, Session session)
 	: connection_(nullptr, PQfinish), ending_(ending)
 {
 	const tracing::Within hidden({}); /* the pool counts this as a wait */
@@ -102,7 +102,14 @@ Connection::Connection(const std::string &conninfo, Deadline deadline, const std
 	try_hosts(conninfo, deadline, std::bind_front(&Connection::open, this));
 	if (const char *name = PQparameterStatus(connection_.get(), "application_name"))
 		own_name_ = name;
-	prepare_session(deadline);
+	if (session == Session::kPlain)
+		configure({{"search_path", kCatalogPath},
+				   {"standard_conforming_strings", "on"},
+				   {"client_encoding", "UTF8"},
+				   {"jit", "off"}},
+				  deadline);
+	else
+		prepare_session(deadline);
 }
 
 void Connection::open(const std::string &conninfo, Deadline deadline)

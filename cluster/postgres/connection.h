@@ -81,13 +81,17 @@ struct Statement {
 
 enum class Isolation : uint8_t { kReadCommitted, kRepeatableRead };
 
+/* A plain session knows nothing of the extension or of poolers, so it also suits other people's servers. */
+enum class Session : uint8_t { kOfStorage, kPlain };
+
 class Connection {
 public:
 	using Settings = std::map<std::string, std::string>;
 
 	/* Throws ConnectionLost. Once `ending`, if given, is set, by any thread, calls that
 	 * take long are cancelled as if their deadline had passed; it outlives the connection. */
-	Connection(const std::string &conninfo, Deadline deadline, const std::atomic<bool> *ending = nullptr);
+	Connection(const std::string &conninfo, Deadline deadline, const std::atomic<bool> *ending = nullptr,
+			   Session session = Session::kOfStorage);
 
 	Connection(const Connection &) = delete;
 	Connection &operator=(const Connection &) = delete;

@@ -287,3 +287,92 @@ BEGIN
 		PERFORM pg_catalog.pg_sleep_for(pause);
 	END LOOP;
 END $$;
+
+-- a search replica: docs/reference/search-replica.md. vecextd does the work, and these leave it a request.
+
+CREATE FUNCTION source_tables() RETURNS TABLE (relation text, state text, lag interval, problem text, slot_name text,
+	retained_bytes bigint) LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+BEGIN
+	IF to_regclass('qdrant_storage.source') IS NOT NULL THEN
+		RETURN QUERY SELECT d.relation, d.state, d.lag, d.problem, d.slot_name, d.retained_bytes FROM qdrant_storage.describe_source() d;
+	END IF;
+END $$;
+
+CREATE VIEW source_tables AS SELECT * FROM source_tables();
+GRANT SELECT ON source_tables TO PUBLIC;
+
+-- `wish` is NULL for a look at the source. It returns the request's number.
+CREATE FUNCTION ask_follower(wish text) RETURNS bigint LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+	number bigint;
+BEGIN
+	IF to_regclass('qdrant_storage.source') IS NOT NULL THEN
+		UPDATE qdrant_storage.source SET is_awaited = true, request = coalesce(wish, request), asked = asked + num_nonnulls(wish)
+		RETURNING asked INTO number;
+	END IF;
+	IF number IS NULL THEN
+		RAISE object_not_in_prerequisite_state USING MESSAGE = 'this node has no source',
+			HINT = 'Start vecextd with source.url and source.publication.';
+	END IF;
+	RETURN number;
+END $$;
+
+-- One look of await_follower(). A copy renews the patience, because it takes as long as the tables are large.
+CREATE PROCEDURE look_at_follower(wish text, number bigint, began timestamptz, patience interval, INOUT since timestamptz,
+	INOUT told text, INOUT is_done boolean) LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+	s record;
+BEGIN
+	SELECT * INTO STRICT s FROM qdrant_storage.source;
+	is_done := CASE WHEN wish IS NULL THEN s.level_at >= began ELSE s.served >= number END;
+	since := CASE WHEN s.is_copying THEN clock_timestamp() ELSE coalesce(since, began) END;
+	IF s.has_left AND (wish IS NULL AND s.request IS NULL OR wish = 'resync' AND is_done) THEN
+		RAISE object_not_in_prerequisite_state USING MESSAGE = 'this node has left its source',
+			HINT = 'CALL qdrant_admin.resync() follows it again.';
+	ELSIF is_done AND wish = 'resync' AND s.due IS NOT NULL THEN
+		RAISE system_error USING MESSAGE = concat_ws(': ', 'the resync has failed', s.problem);
+	ELSIF is_done AND wish = 'leave' AND NOT s.has_left THEN
+		RAISE system_error USING MESSAGE = concat_ws(': ', 'this node still follows its source', s.problem);
+	ELSIF is_done AND wish = 'leave' AND s.problem IS NOT NULL THEN
+		RAISE WARNING '%', s.problem;
+	ELSIF NOT is_done AND clock_timestamp() - since > patience THEN
+		RAISE system_error USING MESSAGE = concat_ws(': ', 'the tables are still behind their source', s.problem);
+	ELSIF NOT is_done AND (wish IS NULL OR s.is_copying) AND s.problem IS DISTINCT FROM told AND s.problem IS NOT NULL THEN
+		RAISE NOTICE '%', s.problem;
+		told := s.problem;
+	END IF;
+END $$;
+
+-- It commits first, because vecextd may wait for the caller's locks.
+CREATE PROCEDURE await_follower(wish text, patience interval) LANGUAGE plpgsql AS $$
+DECLARE
+	began pg_catalog.timestamptz := pg_catalog.clock_timestamp();
+	number bigint;
+	since pg_catalog.timestamptz;
+	told pg_catalog.text;
+	is_done boolean;
+BEGIN
+	COMMIT;
+	number := qdrant_admin.ask_follower(wish);
+	LOOP
+		COMMIT;
+		CALL qdrant_admin.look_at_follower(wish, number, began, patience, since, told, is_done);
+		EXIT WHEN is_done;
+		PERFORM pg_catalog.pg_sleep(0.05);
+	END LOOP;
+END $$;
+
+CREATE PROCEDURE wait_for_source(patience interval DEFAULT '2 minutes') LANGUAGE plpgsql AS $$
+BEGIN
+	CALL qdrant_admin.await_follower(NULL, patience);
+END $$;
+
+CREATE PROCEDURE resync() LANGUAGE plpgsql AS $$
+BEGIN
+	CALL qdrant_admin.await_follower('resync', NULL);
+END $$;
+
+CREATE PROCEDURE leave_source() LANGUAGE plpgsql AS $$
+BEGIN
+	CALL qdrant_admin.await_follower('leave', NULL);
+END $$;

@@ -36,7 +36,7 @@ esac
 build_sidecar
 
 unset TAP_FAULTS # nothing would read that file after exec
-export PYTHONPATH=$e2e/cluster:$e2e/python:$e2e/schema:$e2e/cluster_sql:$e2e/dashboard PYTHONDONTWRITEBYTECODE=1
+export PYTHONPATH=$e2e/cluster:$e2e/python:$e2e/schema:$e2e/cluster_sql:$e2e/dashboard:$e2e/embedded PYTHONDONTWRITEBYTECODE=1
 export no_proxy=127.0.0.1,localhost${no_proxy:+,$no_proxy}
 python=${PEERS_PYTHON:-/usr/bin/python3}
 if grep -q '^def test_' "$e2e/$1"; then

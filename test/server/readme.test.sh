@@ -3,8 +3,8 @@
 # page right after the README, and for all pages in one session. A block of text right after SQL is its output.
 . "$(dirname "$0")/../harness/tap.sh"
 
-# These need vecextd. The suites server_manual, cluster_sql and orms paste them.
-elsewhere='server/(storage|sql-writes|attached-tables|embedded-columns)|operations/(security|shared-database)|cluster/(sql|orms)'
+# These need vecextd. The suites server_manual, embedded_columns, search_replica, cluster_sql and orms paste them.
+elsewhere='server/(storage|sql-writes|attached-tables|embedded-columns|search-replica)|operations/(security|shared-database)|cluster/(sql|orms)'
 mapfile -t pages < <(cd "$repo/docs" && grep -oE '[a-z/-]+\.md' README.md | xargs grep -sl '^```sql$' | grep -vE "^($elsewhere).md")
 at_least "${#pages[@]}" 25 "the manual has pages with SQL"
 

@@ -52,6 +52,25 @@ telemetry::Families database_families(const model::DatabaseFigures &figures,
 		statement_family(figures.statements)};
 }
 
+telemetry::Families subscription_families(const model::SubscriptionFigures &figures)
+{
+	auto up = telemetry::gauges("postgres_subscription_up", "whether a subscription receives changes");
+	auto errors = telemetry::counters("postgres_subscription_errors_total", "failures of a subscription's workers");
+	for (const auto &one : figures.subscriptions) {
+		telemetry::add(up, one.is_up ? 1 : 0, {{"subscription", one.name}});
+		telemetry::add(errors, static_cast<double>(one.errors), {{"subscription", one.name}});
+	}
+	if (!figures.source)
+		return {up, errors};
+	return {up, errors,
+			telemetry::gauge("source_lag_seconds", "how far the tables are behind their source",
+							 figures.source->lag_seconds),
+			telemetry::gauge("source_stalled", "whether a table is too far behind its source",
+							 figures.source->is_stalled ? 1 : 0),
+			telemetry::gauge("source_retained_wal_bytes", "WAL that the source keeps for this node",
+							 figures.source->retained_bytes)};
+}
+
 telemetry::Families cache_families(const model::CacheFigures &figures)
 {
 	auto resident = telemetry::gauges("postgres_memory_resident_bytes", "memory of the embedded PostgreSQL in RAM");

@@ -13,6 +13,7 @@ namespace vecext::api::rest {
 
 telemetry::Families database_families(const model::DatabaseFigures &figures,
 									  const std::vector<std::string> &collections);
+telemetry::Families subscription_families(const model::SubscriptionFigures &figures);
 telemetry::Families cache_families(const model::CacheFigures &figures);
 telemetry::Families embedding_families(const model::EmbeddingFigures &figures);
 telemetry::Families tracing_families(const telemetry::ExportFigures &figures);

@@ -426,7 +426,9 @@ public:
 		append(families, request_families("rest", reported(*service_.requests, Api::kRest, per_collection_)));
 		append(families, request_families("grpc", reported(*service_.requests, Api::kGrpc, per_collection_)));
 		append(families, quota_families(service_.dispatcher->quota_exceeded()));
-		append(families, database_families(service_.database_figures(), service_.dispatcher->list_collections()));
+		const model::DatabaseFigures database = service_.database_figures();
+		append(families, database_families(database, service_.dispatcher->list_collections()));
+		append(families, subscription_families(database.subscribed));
 		if (const auto cache = service_.cache_figures())
 			append(families, cache_families(*cache));
 		append(families, embedding_families(service_.embedding_figures()));

@@ -249,10 +249,16 @@ bool can_enter(const User &user, const std::string &directory)
 	return status == 0;
 }
 
+/* Another user may not enter our home. libpq looks for certificates there, and would refuse every TLS connection. */
 Child spawn(const ChildSpec &spec)
 {
 	const std::vector<char *> arguments = pointers_to(spec.arguments);
-	const std::vector<char *> environment = spec.environment ? pointers_to(*spec.environment) : std::vector<char *>();
+	std::vector<std::string> variables = spec.environment.value_or(std::vector<std::string>());
+	for (char **entry = environ; !spec.environment && *entry; entry++)
+		variables.emplace_back(*entry);
+	if (spec.user)
+		std::erase_if(variables, [](const std::string &variable) { return variable.starts_with("HOME="); });
+	const std::vector<char *> environment = pointers_to(variables);
 
 	Pipe output = new_pipe(), report = new_pipe();
 	const pid_t parent = getpid();
@@ -260,7 +266,7 @@ Child spawn(const ChildSpec &spec)
 	if (pid < 0)
 		throw std::system_error(errno, std::generic_category(), "fork");
 	if (pid == 0)
-		become(spec, arguments.data(), spec.environment ? environment.data() : environ, output.write.get(),
+		become(spec, arguments.data(), environment.data(), output.write.get(),
 			   report.write.get(), parent);
 	report.write = files::Descriptor();
 	await_exec(spec, pid, report.read.get());

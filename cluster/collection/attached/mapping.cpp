@@ -236,6 +236,7 @@ StoredCollection attached_collection(const std::string &json, uint64_t estimate,
 	const auto table = std::make_shared<shard::AttachedTable>();
 	table->relation = text_or_empty(description, "relation");
 	table->problem = text_or_empty(description, "problem");
+	table->stall = text_or_empty(description, "stall");
 	table->description = json;
 	table->fingerprint = std::hash<std::string>()(json);
 	StoredCollection stored;

@@ -8,6 +8,7 @@
 #include <fmt/core.h>
 
 #include "collection/attached/embeddings.h"
+#include "collection/attached/source_state.h"
 #include "collection/attached/text_indexes.h"
 
 namespace vecext::collection {
@@ -170,7 +171,7 @@ BEGIN
 			'config', a.config::text, 'relation', format('%I.%I', a.schema_name, a.table_name),
 			'problem', (qdrant_storage.check_attachment(a)).problem, 'is_view', r.relkind IN ('v', 'm'), 'hides_rows', r.hides_rows,
 			'has_children', r.relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = r.oid),
-			'text_indexes', qdrant_storage.text_indexes_of(r.oid),
+			'text_indexes', qdrant_storage.text_indexes_of(r.oid), 'stall', qdrant_storage.stall_of(r.oid),
 			'column_names', ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = r.oid AND attnum > 0 ORDER BY attnum),
 			'columns', (SELECT coalesce(jsonb_agg(c), '[]') FROM qdrant_storage.columns_of(r.oid) c WHERE c.may_select
 				AND CASE WHEN right(c.name, 6) = '_stamp' THEN NOT qdrant_storage.is_stamp(r.oid, c.place) ELSE true END),
@@ -267,10 +268,11 @@ BEGIN
 			WHERE pronamespace = 'qdrant_storage'::regnamespace AND proowner <> catalog_owner AND proname IN ('columns_of',
 				'cast_indexes_of', 'text_indexes_of', 'admit_embedder', 'is_stamp', 'stale_indexes_of', 'key_sql_of',
 				'calling_role', 'check_embedding', 'describe_embeddings', 'refusals_of', 'embed_column', 'stop_embedding',
+				'describe_source', 'stall_of',
 				'indexes_of', 'check_attachment', 'describe_attachments', 'attach_table', 'detach_table', 'attached_tables')
 		UNION ALL SELECT 'TABLE ' || oid::regclass FROM pg_class WHERE relnamespace = 'qdrant_storage'::regnamespace
 			AND relowner <> catalog_owner AND relname IN ('attachments', 'attached_aliases', 'sql_writes', 'embedding_models',
-				'embedded_columns', 'retired_probes', 'refused_embeddings')
+				'embedded_columns', 'retired_probes', 'refused_embeddings', 'source', 'followed_tables')
 	LOOP
 		EXECUTE format('ALTER %s OWNER TO %s', item, catalog_owner::regrole);
 	END LOOP;
@@ -282,7 +284,7 @@ END $$;
 std::string attachments_script()
 {
 	return fmt::format(kAttachmentTables, kFirstAttachment) + text_indexes_script() + embeddings_script() +
-		   kDescribingFunctions + kAttachingFunctions;
+		   source_state_script() + kDescribingFunctions + kAttachingFunctions;
 }
 
 } /* namespace vecext::collection */

@@ -7458,8 +7458,9 @@ ${end}`);
     grey: ["plain", "Waiting"],
     red: ["bad", "Failed"]
   };
+  var STALE = ["bad", "Behind its source"];
   function Status({ info }) {
-    const [tone, text2] = STATES[info.status];
+    const [tone, text2] = info.attached_table && info.status === "red" ? STALE : STATES[info.status];
     return /* @__PURE__ */ a4(Badge, { tone, title: info.optimizer_status === "ok" ? void 0 : info.optimizer_status.error, children: [
       /* @__PURE__ */ a4("i", { class: "dot" }),
       text2
@@ -9887,7 +9888,7 @@ ${end}`);
     const loaded = useLoad(
       (signal) => loadCollection(name, signal),
       [name],
-      ({ info }) => info.status === "yellow" ? 3e3 : 0
+      ({ info }) => info.status === "yellow" || info.status === "red" ? 3e3 : 0
     );
     const collection = loaded.data && { ...loaded.data, reload: loaded.reload };
     const tabs = TABS.filter(([id]) => id !== "snapshots" || !collection?.info.attached_table);
@@ -9916,6 +9917,7 @@ ${end}`);
         )) })
       ] }),
       /* @__PURE__ */ a4(Notice, { retry: loaded.reload, children: loaded.error }),
+      collection?.info.attached_table && collection.info.optimizer_status !== "ok" && /* @__PURE__ */ a4(Notice, { children: collection.info.optimizer_status.error }),
       collection ? /* @__PURE__ */ a4(Page, { collection }) : !loaded.error && /* @__PURE__ */ a4(Skeleton, { rows: 8 }),
       collection && point && /* @__PURE__ */ a4(PointDrawer, { collection, id: point, shardKey: of ?? shard }, `${point} ${of ?? shard}`)
     ] });

@@ -3,7 +3,7 @@
 # Give each cluster a scrape job of its own. With service.metrics_prefix, load a copy that has
 # your prefix in place of PREFIX:
 #
-#     sed -E 's/\b(cluster|collection|grpc|postgres|quota|rest|snapshot|storage)_/PREFIX&/g' vecextd.rules.yml
+#     sed -E 's/\b(cluster|collection|embedding|grpc|postgres|quota|rest|snapshot|source|storage)_/PREFIX&/g' vecextd.rules.yml
 groups:
   - name: vecextd
     rules:
@@ -120,6 +120,28 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The column {{ $labels.column }} of {{ $labels.table }} on {{ $labels.instance }} gets no vectors."
+
+      - alert: SourceStalled
+        expr: source_stalled > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is too far behind its source."
+
+      - alert: SourceRetainsWal
+        expr: source_retained_wal_bytes > 10 * 1024 * 1024 * 1024
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The source keeps over 10 GB of WAL for {{ $labels.instance }}."
+
+      # A worker that fails starts again every few seconds, so a scrape can see it run.
+      - alert: SubscriptionDown
+        expr: avg_over_time(postgres_subscription_up[10m]) < 0.3
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The subscription {{ $labels.subscription }} on {{ $labels.instance }} gets no changes."
 
   - name: vecextd-cluster
     rules:

@@ -92,6 +92,7 @@ struct AttachedTable {
 	std::string description;    /* the catalog's JSON that all of this was read from */
 	size_t fingerprint = 0;     /* of the description */
 	std::string problem;        /* why it cannot be used */
+	std::string stall;          /* why it is behind its source, or "" */
 	bool is_view = false;       /* plain or materialized */
 	bool hides_rows = false;    /* a plain view, or a table with row-level security */
 	bool has_children = false;  /* by INHERITS */

@@ -82,6 +82,33 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'source_stalled{instance="bad"}', values: 0x4 1x20}
+      - {series: 'source_retained_wal_bytes{instance="bad"}', values: 0+3000000000x25}
+      - {series: 'source_retained_wal_bytes{instance="busy"}', values: 0+3000000000x9 0x15}
+      - {series: 'postgres_subscription_up{instance="a", subscription="bad"}', values: 1x4 0x9 1 0x9}
+      - {series: 'postgres_subscription_up{instance="a", subscription="restarted"}', values: 1x15 0x2 1x7}
+    alert_rule_test:
+      - {alertname: SourceStalled, eval_time: 4m}
+      - alertname: SourceStalled
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad}
+            exp_annotations: {summary: bad is too far behind its source.}
+      - {alertname: SourceRetainsWal, eval_time: 15m}
+      - alertname: SourceRetainsWal
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad}
+            exp_annotations: {summary: The source keeps over 10 GB of WAL for bad.}
+      - {alertname: SubscriptionDown, eval_time: 12m}
+      - alertname: SubscriptionDown
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, subscription: bad}
+            exp_annotations: {summary: The subscription bad on a gets no changes.}
+
+  - interval: 1m
+    input_series:
       - {series: 'rest_responses_total{instance="bad", endpoint="r", status="200"}', values: 0+98x20}
       - {series: 'rest_responses_total{instance="bad", endpoint="r", status="503"}', values: 0+2x20}
       - {series: 'grpc_responses_total{instance="bad gRPC", endpoint="g", status="0"}', values: 0+95x20}

@@ -147,7 +147,8 @@ def rules_find_data(prometheus, peer, file):
     selectors = set()
     for rule in wait_until(lambda: prometheus.rules(file), "the rules"):
         for name, labels, call in re.findall(r"\b([a-z]+_[a-z_]+)(\{.*?\})?(\(?)", rule["query"]):
-            if not call and "embedding_" not in name:  # peers have no embedded columns; their suite reads the metric
+            # These peers have no embedded columns or subscriptions. The suites of those read their metrics.
+            if not call and not re.search("embedding_|source_|subscription_", name):
                 selectors.add(name + ("" if "status" in labels else labels))
     assert file == RULES or all(selector.startswith(PREFIX) for selector in selectors), selectors
     all_answered(prometheus, peer, sorted(selectors))

@@ -66,7 +66,7 @@ export function CollectionPage({ name, tab }: { name: string; tab: string }) {
 	const loaded = useLoad(
 		(signal) => loadCollection(name, signal),
 		[name],
-		({ info }) => (info.status === "yellow" ? 3000 : 0),
+		({ info }) => (info.status === "yellow" || info.status === "red" ? 3000 : 0),
 	);
 	const collection = loaded.data && { ...loaded.data, reload: loaded.reload };
 	const tabs = TABS.filter(([id]) => id !== "snapshots" || !collection?.info.attached_table);
@@ -96,6 +96,9 @@ export function CollectionPage({ name, tab }: { name: string; tab: string }) {
 				</nav>
 			</header>
 			<Notice retry={loaded.reload}>{loaded.error}</Notice>
+			{collection?.info.attached_table && collection.info.optimizer_status !== "ok" && (
+				<Notice>{collection.info.optimizer_status.error}</Notice>
+			)}
 			{collection ? <Page collection={collection} /> : !loaded.error && <Skeleton rows={8} />}
 			{collection && point && (
 				<PointDrawer key={`${point} ${of ?? shard}`} collection={collection} id={point} shardKey={of ?? shard} />

@@ -9,9 +9,11 @@ const STATES = {
 	grey: ["plain", "Waiting"],
 	red: ["bad", "Failed"],
 } as const;
+const STALE = ["bad", "Behind its source"] as const;
 
 export function Status({ info }: { info: CollectionInfo }) {
-	const [tone, text] = STATES[info.status];
+	// vecextd builds no index of an attached table, so only its source can make it red.
+	const [tone, text] = info.attached_table && info.status === "red" ? STALE : STATES[info.status];
 	return (
 		<Badge tone={tone} title={info.optimizer_status === "ok" ? undefined : info.optimizer_status.error}>
 			<i class="dot" />

@@ -1,0 +1,174 @@
+"""What each kind of migration does to the replica, and what the replica does to the source."""
+
+import contextlib
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from managed import catch_up, problem_with, require_equal, resyncs
+from models import DIMENSIONS, embed, require_current
+from peers import wait_until
+from session import Session
+from tap import same
+
+SEARCH = {"query": [1] * 8, "limit": 10}
+
+
+def search(node):
+    return [point["id"] for point in node.post("/collections/posts/points/query", SEARCH)["points"]]
+
+
+def attached(node):
+    wait_until(lambda: node.get("/collections/posts")["status"] == "green", "the collection")
+
+
+def test_types_arrive_as_themselves_or_as_texts(source, node, app):
+    app("""DROP TYPE IF EXISTS colour, pair, positive CASCADE; CREATE TYPE colour AS ENUM ('red'); CREATE TYPE pair AS (a int, b text);
+        CREATE DOMAIN positive AS numeric(5, 2) CHECK (VALUE > 0); CREATE SCHEMA IF NOT EXISTS "Odd ""x"; GRANT USAGE ON SCHEMA "Odd ""x" TO reader;
+        CREATE TABLE "Odd ""x"."a'; b" ("K %s" uuid, n int, c colour, cs colour[], p pair, d positive, ds positive[], j json, t timestamptz, f float8,
+            i interval, y bytea, w varchar(9), r regclass, h halfvec(2), s sparsevec(3), b bit(2), twice int GENERATED ALWAYS AS (2 * n) STORED,
+            PRIMARY KEY (n, "K %s"))""")
+    insert = """INSERT INTO "Odd ""x"."a'; b" VALUES (gen_random_uuid(), 1, 'red', '{red}', (1, 'a b'), 1.5, '{2}', '{"a":  1}', now(), 0.1::float8 / 3,
+        '1 day -2 s', '\\x00ff', E'a\\\\.\\n', 'pg_class', '[1,2]', '{2:1}/3', '10')"""
+    app(f"""{insert}; ALTER PUBLICATION search ADD TABLE "Odd ""x"."a'; b" """)
+    catch_up(node)
+    app(insert)
+    require_equal(source, node)
+    types = """SELECT string_agg(format_type(atttypid, atttypmod), '|' ORDER BY attnum) FROM pg_attribute
+        WHERE attrelid = '"Odd ""x"."a''; b"'::regclass AND attnum > 2"""
+    wanted = "text|text[]|text|numeric(5,2)|numeric(5,2)[]|json|timestamp with time zone|double precision|interval|bytea"
+    same(Session(node).one(types), wanted + "|character varying(9)|text|halfvec(2)|sparsevec(3)|bit(2)")
+    assert '["twice"]' in node.log()
+    Session(node)("CALL qdrant_admin.resync()")
+    assert 'deleted 0 rows of "Odd ""x"."a\'; b", and wrote 0' in node.log()
+
+
+def test_row_filters_and_column_lists_apply(node, app):
+    app("ALTER PUBLICATION search SET TABLE posts (id, body) WHERE (id > 10); INSERT INTO posts (id) VALUES (0), (101)")
+    catch_up(node)
+    same(Session(node)("SELECT min(id), max(id), max(to_jsonb(posts)::text) ~ 'views' FROM posts"), [(11, 101, False)])
+
+
+def test_harmless_changes_need_no_resync(source, node, app):
+    before = resyncs(node)
+    for statement in ("ALTER TABLE posts ADD note text", "VACUUM FULL posts", "ALTER TABLE posts ALTER body SET NOT NULL",
+                      "CREATE INDEX ON posts (views)", "TRUNCATE posts", "INSERT INTO posts (id, body, note) VALUES (1, 'a', 'b')"):
+        app(statement)
+        require_equal(source, node, statement)
+    same(resyncs(node), before)
+
+
+def test_a_resync_rewrites_and_embeds_only_what_differs(source, node, service, app, sql):
+    sql(f"ALTER TABLE posts ADD embedding vector({DIMENSIONS})")
+    embed(sql, "posts")
+    require_current(sql, "posts")
+    attached(node)
+    service.take_texts()
+    places = "SELECT id, ctid::text FROM posts"
+    before, stop = set(sql(places)), threading.Event()
+
+    def keep_searching():
+        while not stop.is_set():
+            same(len(search(node)), 10)
+
+    with ThreadPoolExecutor() as pool, contextlib.ExitStack() as ending:
+        ending.callback(stop.set)
+        searcher = pool.submit(keep_searching)
+        app("ALTER TABLE posts ALTER body TYPE text USING CASE id WHEN 7 THEN 'new' ELSE body END")
+        require_equal(source, node)
+        require_current(sql, "posts")
+    searcher.result()
+    same(([row for row, _ in before - set(sql(places))], service.take_texts()), ([7], ["new"]))
+
+
+@pytest.mark.parametrize("migration", [
+    "ALTER TABLE posts ADD state text DEFAULT 'live'",
+    "ALTER TABLE posts ALTER id TYPE bigint; INSERT INTO posts (id) VALUES (5000000000)",
+    "ALTER TABLE posts RENAME body TO text; ALTER TABLE posts RENAME v TO w; ALTER TABLE posts RENAME id TO k; ALTER TABLE posts RENAME TO notes",
+    "ALTER TABLE posts ADD copy varchar(20); UPDATE posts SET copy = body; ALTER TABLE posts DROP body; ALTER TABLE posts RENAME copy TO body",
+    "ALTER TABLE posts DROP CONSTRAINT posts_pkey, ADD PRIMARY KEY (views, id); ALTER TABLE posts ADD UNIQUE (id)",
+    "CREATE TABLE next AS TABLE posts; ALTER TABLE next ADD PRIMARY KEY (id); DROP TABLE posts; ALTER TABLE next RENAME TO posts; ALTER PUBLICATION search ADD TABLE posts",
+], ids=["default", "bigint", "renames", "new column", "new key", "new table"])
+def test_indexes_attachments_and_embeddings_survive(source, node, service, app, sql, migration):
+    sql(f"ALTER TABLE posts ADD embedding vector({DIMENSIONS}); CREATE UNIQUE INDEX ON posts (id)")
+    embed(sql, "posts")
+    require_current(sql, "posts")
+    service.take_texts()
+    app(migration)
+    require_equal(source, node)
+    table, text = ("notes", "text") if "notes" in migration else ("posts", "body")
+    require_current(sql, table, text)
+    same(service.take_texts(), [])
+    same(sql("SELECT * FROM hnsw_check('posts_v') WHERE level = 'error'"), [])
+    wait_until(lambda: search(node) == list(range(1, 11)), "the nearest points")
+
+
+def test_other_dimensions_replace_the_vectors(source, node, app, sql):
+    app("ALTER TABLE posts ALTER v TYPE vector(3) USING ARRAY[id, 0, 0]")
+    require_equal(source, node)
+    same(sql.one("SELECT id FROM posts ORDER BY v <-> '[5,0,0]' LIMIT 1"), 5)
+
+
+def test_local_objects_in_the_way_are_named_and_kept(source, node, app, sql):
+    sql("CREATE VIEW popular AS SELECT id, views FROM posts")
+    app("ALTER TABLE posts DROP views")
+    problem_with(node, "view public.popular depends on", "resync()")
+    same(sql.one("SELECT count(views) FROM popular"), 100)
+    sql("DROP VIEW popular; ALTER TABLE posts ADD mine int; UPDATE posts SET mine = 1; CREATE TABLE own AS SELECT 1 AS id")
+    app("ALTER TABLE posts ADD mine int DEFAULT 2")
+    problem_with(node, "the column mine", "Rename or drop")
+    same(sql.one("SELECT sum(mine) FROM posts"), 100)
+    sql("ALTER TABLE posts DROP mine")
+    app("CREATE TABLE own (id int PRIMARY KEY); ALTER PUBLICATION search ADD TABLE own")
+    problem_with(node, "public.own", "Rename or drop")
+    same(sql("TABLE own"), [(1,)])
+    sql("DROP TABLE own")
+    require_equal(source, node)
+
+
+@pytest.mark.parametrize("harm", ["DROP TABLE posts", "ALTER TABLE posts DROP views CASCADE", "ALTER SUBSCRIPTION vecext_source DISABLE"])
+def test_local_harm_is_repaired(source, node, app, harm):
+    Session(node)(harm)
+    app("DELETE FROM posts WHERE id = 1")
+    require_equal(source, node)
+
+
+def test_only_the_source_writes_its_columns(node, sql):
+    attached(node)
+    for path, body in (("delete", {"points": [1]}), ("payload", {"points": [1], "payload": {"views": 0}})):
+        answer = node.request("POST", f"/collections/posts/points/{path}?wait=true", body)
+        same((answer.status, "write to the source" in answer.error), (403, True), answer)
+    for statement in ("INSERT INTO posts VALUES (0)", "UPDATE posts SET body = ''", "TRUNCATE posts"):
+        sql.refuses("42501", statement, "follows a source")
+
+
+def test_a_copy_gives_way_to_a_migration(source, node, app, sql):
+    """A local lock stops the copy into an empty table, while it has locked the source's table."""
+    locks = "SELECT count(*) FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE application_name = 'vecextd resync' AND relation = 'posts'::regclass"
+    app("TRUNCATE posts")
+    catch_up(node)
+    sql("BEGIN; LOCK posts IN SHARE MODE")
+    Session(node)("SELECT qdrant_admin.ask_follower('resync')")
+    wait_until(lambda: source.admin().one(locks), "the copy's lock")
+    app("SET lock_timeout = '5s'; ALTER TABLE posts ALTER views TYPE bigint")
+    sql("COMMIT")
+    require_equal(source, node)
+
+
+def test_a_resync_names_the_transaction_that_it_waits_for(source, node, app):
+    pid = app.one("SELECT pg_backend_pid()")
+    app("BEGIN; DELETE FROM posts WHERE id = 1")
+    Session(node)("SELECT qdrant_admin.ask_follower('resync')")
+    problem_with(node, f"process {pid}")
+    app("ALTER TABLE posts ALTER views TYPE bigint USING -views; COMMIT")  # the snapshot comes just after this
+    require_equal(source, node)
+
+
+def test_a_resync_waits_until_the_migrations_are_over(source, node, app):
+    before = resyncs(node)
+    for turn in range(8):
+        app(f"ALTER TABLE posts ADD c{turn} int DEFAULT 1")
+        time.sleep(0.1)
+    require_equal(source, node)
+    assert 1 <= resyncs(node) - before < 4
