@@ -23,7 +23,11 @@ from bench.report.records import record, say
 
 ROWS = int(os.environ.get("N") or 30_000)
 DIMENSIONS, RATE, SECONDS = 768, 200, 15
-DEFAULTS = {"postgres.shared_buffers_mb": None, "postgres.maintenance_work_mem_mb": None, "postgres.settings.fsync": None}
+DEFAULTS = {
+    "postgres.shared_buffers_mb": None,
+    "postgres.maintenance_work_mem_mb": None,
+    "postgres.settings.fsync": None,
+}
 TABLE = f"CREATE TABLE posts (id int PRIMARY KEY, body text, written float8, v vector({DIMENSIONS}))"
 # Each vector is the sum of two of these, which is far quicker than a new random one.
 PARTS = f"""CREATE TABLE parts AS SELECT k, array_agg(random() - 0.5)::vector AS v
@@ -106,7 +110,12 @@ def measure(cluster: Cluster, rows: int) -> None:
         sql = Session(node.start())
         record("baseline", f"{rows} rows: the first copy", copy_plainly(source, node), "s")
         source.app()("ALTER PUBLICATION search RENAME TO later")
-        record("vecext", f"{rows} rows: the first copy", seconds_of(lambda: sql("CALL qdrant_admin.wait_for_source()")), "s")
+        record(
+            "vecext",
+            f"{rows} rows: the first copy",
+            seconds_of(lambda: sql("CALL qdrant_admin.wait_for_source()")),
+            "s",
+        )
         sql("CREATE INDEX ON posts USING hnsw (v vector_cosine_ops); CREATE INDEX ON posts (written)")
         sql("GRANT SELECT ON posts TO qdrant_api; SELECT qdrant_admin.attach_table('posts'); ANALYZE posts")
         measure_lag(source, sql, rows)

@@ -34,7 +34,9 @@ def blank(source, node, service):
     sql("CALL qdrant_admin.leave_source()")
     sql("DELETE FROM qdrant_storage.attachments; DELETE FROM qdrant_storage.embedded_columns")
     for side in (source.admin(), sql):
-        for (table,) in side("SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'p') AND relnamespace::regnamespace::text !~ '^(pg_|information|qdrant)'"):
+        for (table,) in side(
+            "SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'p') AND relnamespace::regnamespace::text !~ '^(pg_|information|qdrant)'"
+        ):
             side(f"DROP TABLE IF EXISTS {table} CASCADE")
     source.admin()("DROP PUBLICATION IF EXISTS search")
     service.mend()

@@ -13,14 +13,37 @@ from session import Session
 from tap import same
 
 FAULTS = {
-    "publication": ("ALTER PUBLICATION search RENAME TO other", "ALTER PUBLICATION other RENAME TO search", "CREATE PUBLICATION search"),
-    "deletes": ("ALTER PUBLICATION search SET (publish = 'insert')", "ALTER PUBLICATION search SET (publish = 'insert, update, delete, truncate')", "publish ="),
-    "grant": ("REVOKE ALL ON posts FROM reader", "GRANT SELECT ON posts TO reader", "GRANT SELECT ON public.posts TO reader"),
-    "policy": ("ALTER ROLE reader NOBYPASSRLS; ALTER TABLE posts ENABLE ROW LEVEL SECURITY", "ALTER ROLE reader BYPASSRLS", "ALTER ROLE reader BYPASSRLS"),
-    "key": ("ALTER TABLE posts DROP CONSTRAINT posts_pkey", "ALTER TABLE posts ADD PRIMARY KEY (id)", "public.posts has no primary key"),
+    "publication": (
+        "ALTER PUBLICATION search RENAME TO other",
+        "ALTER PUBLICATION other RENAME TO search",
+        "CREATE PUBLICATION search",
+    ),
+    "deletes": (
+        "ALTER PUBLICATION search SET (publish = 'insert')",
+        "ALTER PUBLICATION search SET (publish = 'insert, update, delete, truncate')",
+        "publish =",
+    ),
+    "grant": (
+        "REVOKE ALL ON posts FROM reader",
+        "GRANT SELECT ON posts TO reader",
+        "GRANT SELECT ON public.posts TO reader",
+    ),
+    "policy": (
+        "ALTER ROLE reader NOBYPASSRLS; ALTER TABLE posts ENABLE ROW LEVEL SECURITY",
+        "ALTER ROLE reader BYPASSRLS",
+        "ALTER ROLE reader BYPASSRLS",
+    ),
+    "key": (
+        "ALTER TABLE posts DROP CONSTRAINT posts_pkey",
+        "ALTER TABLE posts ADD PRIMARY KEY (id)",
+        "public.posts has no primary key",
+    ),
     "role": ("ALTER ROLE reader NOREPLICATION", "ALTER ROLE reader REPLICATION", "needs REPLICATION"),
-    "partition": ("CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE q PARTITION OF p DEFAULT; ALTER PUBLICATION search ADD TABLE p",
-                  "DROP TABLE p", "publish_via_partition_root"),
+    "partition": (
+        "CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE q PARTITION OF p DEFAULT; ALTER PUBLICATION search ADD TABLE p",
+        "DROP TABLE p",
+        "publish_via_partition_root",
+    ),
 }
 
 
@@ -71,7 +94,9 @@ def test_a_wrong_wal_level_stalls_visibly(source, node, sql):
 
 
 def test_a_new_password_needs_no_restart_and_is_never_shown(source, node, app, sql):
-    source.admin()("ALTER ROLE reader PASSWORD 'other'; SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'reader'")
+    source.admin()(
+        "ALTER ROLE reader PASSWORD 'other'; SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'reader'"
+    )
     try:
         problem_with(node, "password authentication failed", "source.password_file")
         source.password_file.write_text("other\r\n")
@@ -82,7 +107,12 @@ def test_a_new_password_needs_no_restart_and_is_never_shown(source, node, app, s
         source.password_file.write_text(PASSWORD)
     dump = subprocess.check_output([Path(os.environ["STAGE_BIN"], "pg_dump"), node.conninfo], text=True)
     assert "CREATE SUBSCRIPTION" in dump
-    texts = [dump, node.log(), str(sql("TABLE qdrant_admin.source_tables")), str(node.get("/telemetry?details_level=9"))]
+    texts = [
+        dump,
+        node.log(),
+        str(sql("TABLE qdrant_admin.source_tables")),
+        str(node.get("/telemetry?details_level=9")),
+    ]
     assert not any("s3cret" in text for text in texts)
     assert "no max_slot_wal_keep_size" in node.log()
 
@@ -125,7 +155,10 @@ def test_bad_settings_end_the_start_without_the_password(cluster):
     named = {"source.publication": "search"}
     for settings, message in (
         ({"source.url": "postgresql://r:s3cret@127.0.0.1/d"}, "set both source.url and source.publication"),
-        (named | {"source.url": "postgresql://r:s3cret@127.0.0.1/d", "postgres.url": "host=/nowhere"}, "embedded server"),
+        (
+            named | {"source.url": "postgresql://r:s3cret@127.0.0.1/d", "postgres.url": "host=/nowhere"},
+            "embedded server",
+        ),
         (named | {"source.url": "postgresql://r:s3cret/s3cret@127.0.0.1/d"}, "source.url must look like"),
     ):
         refused = cluster.single(settings).launch()
@@ -139,7 +172,9 @@ def test_a_subscription_that_was_made_by_hand_has_metrics(cluster, source, blank
     sql = Session(other)
     sql.refuses("55000", "CALL qdrant_admin.resync()", "no source")
     sql(table)
-    sql(f"CREATE SUBSCRIPTION own CONNECTION '{source.conninfo} user=reader' PUBLICATION search WITH (copy_data = false)")
+    sql(
+        f"CREATE SUBSCRIPTION own CONNECTION '{source.conninfo} user=reader' PUBLICATION search WITH (copy_data = false)"
+    )
     app("ALTER TABLE posts ADD n int; INSERT INTO posts VALUES (1, 1)")
     wait_until(lambda: sql.one("SELECT apply_error_count FROM pg_stat_subscription_stats"), "an error")
     assert metric(other, 'postgres_subscription_errors_total{subscription="own"}') > 0

@@ -1,4 +1,4 @@
-"""Random lives of a source: writes, migrations and kills. At the end, both sides have the same tables.
+"""Random lives of a source: writes, migrations and kills. Whenever the writer pauses, both sides become equal.
 
 SEED names the first seed, and SEEDS their number.
 """
@@ -47,12 +47,14 @@ def write_once(app, draw):
     app(f"BEGIN; {'; '.join(draw.sample(statements, 2))}; {draw.choice(('COMMIT',) * 5 + ('ROLLBACK',))}")
 
 
-def write(source, draw, stop):
+def write(source, draw, stop, turn):
     while not stop.wait(0.02):
         with contextlib.suppress(psycopg.Error):
             app = source.app()
+            app("SET lock_timeout = '300ms'")  # so that no migration loses a deadlock
             while not stop.wait(0.01):
-                write_once(app, draw)
+                with turn:
+                    write_once(app, draw)
 
 
 def migration(app, draw):
@@ -67,16 +69,29 @@ def migration(app, draw):
         [f"ALTER TYPE mood RENAME VALUE '{app.one('SELECT enum_first(NULL::mood)')}' TO 'mood {new}'"],
         ["VACUUM FULL posts"],
         ["TRUNCATE low"],
-        ["ALTER TABLE parted DETACH PARTITION low", "UPDATE low SET body = 'away'", "ALTER TABLE parted ATTACH PARTITION low FOR VALUES FROM (0) TO (20)"],
-        ["ALTER PUBLICATION search DROP TABLE posts", f"UPDATE posts SET views = {new}", "ALTER PUBLICATION search ADD TABLE posts"],
+        [
+            "ALTER TABLE parted DETACH PARTITION low",
+            "UPDATE low SET body = 'away'",
+            "ALTER TABLE parted ATTACH PARTITION low FOR VALUES FROM (0) TO (20)",
+        ],
+        [
+            "ALTER PUBLICATION search DROP TABLE posts",
+            f"UPDATE posts SET views = {new}",
+            "ALTER PUBLICATION search ADD TABLE posts",
+        ],
         [f"ALTER TABLE posts REPLICA IDENTITY {draw.choice(('FULL', 'DEFAULT'))}"],
-        [f"CREATE TABLE t{new} (id int PRIMARY KEY); INSERT INTO t{new} VALUES (-1)", f"ALTER PUBLICATION search ADD TABLE t{new}"],
+        [
+            f"CREATE TABLE t{new} (id int PRIMARY KEY); INSERT INTO t{new} VALUES (-1)",
+            f"ALTER PUBLICATION search ADD TABLE t{new}",
+        ],
     ]
     for name in draw.sample(numbers, min(len(numbers), 1)):
         choices += [
             [f"ALTER TABLE posts DROP {name}"],
             [f"ALTER TABLE posts RENAME {name} TO c{new}"],
-            [f"ALTER TABLE posts ALTER {name} DROP DEFAULT, ALTER {name} TYPE {draw.choice(('int', 'bigint', 'text'))} USING {name}::int + 1"],
+            [
+                f"ALTER TABLE posts ALTER {name} DROP DEFAULT, ALTER {name} TYPE {draw.choice(('int', 'bigint', 'text'))} USING {name}::int + 1"
+            ],
             [f"ALTER TABLE posts DROP {name}", f"ALTER TABLE posts ADD {name} int"],
         ]
     for name in draw.sample(others, min(len(others), 1)):
@@ -86,9 +101,10 @@ def migration(app, draw):
 
 def migrate(source, draw):
     app = source.app()
-    app("SET deadlock_timeout = '1min'")  # the writers give way
-    for statement in migration(app, draw):
+    statements = migration(app, draw)
+    for statement in statements:
         app(statement)
+    return statements
 
 
 def crash_own_server(node):
@@ -114,38 +130,47 @@ def disturb(source, node, draw):
         source.admin()(senders)
     elif event == "slot":
         with contextlib.suppress(psycopg.Error):  # the subscription or a resync may be quicker
-            source.admin()(f"{senders}; SELECT pg_sleep(0.02); SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots")
+            source.admin()(
+                f"{senders}; SELECT pg_sleep(0.02); SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
+            )
     else:
         source.fail_over("UPDATE posts SET body = 'lost' WHERE id % 10 = 0")
     return event
 
 
+def compare(source, node, story):
+    try:
+        require_equal(source, node, str(story))
+    except psycopg.errors.SystemError as error:  # a TRUNCATE can fall into a gap of the stream
+        assert "a resync would delete" in str(error) and " of public.t" in str(error), f"{story}: {error}"
+        Session(node)("CALL qdrant_admin.resync()")
+        require_equal(source, node, str(story))
+
+
 def pytest_generate_tests(metafunc):
-    first, count = int(os.environ.get("SEED", "1")), os.environ.get("SEEDS") or (100 if in_long_run("more seeds") else 3)
+    first, count = (
+        int(os.environ.get("SEED", "1")),
+        os.environ.get("SEEDS") or (100 if in_long_run("more seeds") else 3),
+    )
     metafunc.parametrize("seed", range(first, first + int(count)))
 
 
 def test_both_sides_end_equal(source, node, app, sql, seed):
-    draw, stop, story = random.Random(seed), threading.Event(), []
+    draw, stop, turn, story = random.Random(seed), threading.Event(), threading.Lock(), [seed]
     sql(f"ALTER TABLE posts ADD embedding vector({DIMENSIONS})")
     embed(sql, "posts")
     app(START)
     with ThreadPoolExecutor() as pool, contextlib.ExitStack() as ending:
         ending.callback(stop.set)
-        writer = pool.submit(write, source, random.Random(f"{seed} writer"), stop)
+        writer = pool.submit(write, source, random.Random(f"{seed} writer"), stop, turn)
         for _ in range(8):
             story.append(disturb(source, node, draw) if draw.random() < 0.25 else migrate(source, draw))
-            stop.wait(draw.choice((0, 0.1, 0.1, 0.8)))
-            if draw.random() < 0.1:
-                with contextlib.suppress(psycopg.Error):
-                    Session(node)("CALL qdrant_admin.wait_for_source('1 s')")
+            stop.wait(draw.choice((0, 0.1, 0.1, 0.7)))
+            if draw.random() < 0.5:  # a later resync would hide a change that was missed
+                with turn:
+                    compare(source, node, story)
     writer.result()
-    try:
-        require_equal(source, node, f"seed {seed}, {story}")
-    except psycopg.errors.SystemError as error:  # a TRUNCATE can fall into a gap of the stream
-        assert "a resync would delete" in str(error) and " of public.t" in str(error), error
-        Session(node)("CALL qdrant_admin.resync()")
-        require_equal(source, node, f"seed {seed}, {story}")
+    compare(source, node, story)
     sql = Session(node)
     require_current(sql, "posts")
     same(sql("SELECT * FROM hnsw_check('posts_v') WHERE level = 'error'"), [])

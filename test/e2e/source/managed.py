@@ -96,7 +96,7 @@ def contents(sql, table):
     """The columns, the number of rows and their checksum. The columns `embedding*` are local."""
     columns = sql.one(COLUMNS, table)
     row = f"ROW({', '.join(columns)})::text"
-    return columns, sql(f'SELECT count(*), md5(string_agg({row}, \',\' ORDER BY {row} COLLATE "C")) FROM {table}')
+    return columns, sql(f"SELECT count(*), md5(string_agg({row}, ',' ORDER BY {row} COLLATE \"C\")) FROM {table}")
 
 
 def catch_up(node):

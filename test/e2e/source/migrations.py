@@ -37,7 +37,9 @@ def test_types_arrive_as_themselves_or_as_texts(source, node, app):
     require_equal(source, node)
     types = """SELECT string_agg(format_type(atttypid, atttypmod), '|' ORDER BY attnum) FROM pg_attribute
         WHERE attrelid = '"Odd ""x"."a''; b"'::regclass AND attnum > 2"""
-    wanted = "text|text[]|text|numeric(5,2)|numeric(5,2)[]|json|timestamp with time zone|double precision|interval|bytea"
+    wanted = (
+        "text|text[]|text|numeric(5,2)|numeric(5,2)[]|json|timestamp with time zone|double precision|interval|bytea"
+    )
     same(Session(node).one(types), wanted + "|character varying(9)|text|halfvec(2)|sparsevec(3)|bit(2)")
     assert '["twice"]' in node.log()
     Session(node)("CALL qdrant_admin.resync()")
@@ -52,8 +54,14 @@ def test_row_filters_and_column_lists_apply(node, app):
 
 def test_harmless_changes_need_no_resync(source, node, app):
     before = resyncs(node)
-    for statement in ("ALTER TABLE posts ADD note text", "VACUUM FULL posts", "ALTER TABLE posts ALTER body SET NOT NULL",
-                      "CREATE INDEX ON posts (views)", "TRUNCATE posts", "INSERT INTO posts (id, body, note) VALUES (1, 'a', 'b')"):
+    for statement in (
+        "ALTER TABLE posts ADD note text",
+        "VACUUM FULL posts",
+        "ALTER TABLE posts ALTER body SET NOT NULL",
+        "CREATE INDEX ON posts (views)",
+        "TRUNCATE posts",
+        "INSERT INTO posts (id, body, note) VALUES (1, 'a', 'b')",
+    ):
         app(statement)
         require_equal(source, node, statement)
     same(resyncs(node), before)
@@ -82,14 +90,18 @@ def test_a_resync_rewrites_and_embeds_only_what_differs(source, node, service, a
     same(([row for row, _ in before - set(sql(places))], service.take_texts()), ([7], ["new"]))
 
 
-@pytest.mark.parametrize("migration", [
-    "ALTER TABLE posts ADD state text DEFAULT 'live'",
-    "ALTER TABLE posts ALTER id TYPE bigint; INSERT INTO posts (id) VALUES (5000000000)",
-    "ALTER TABLE posts RENAME body TO text; ALTER TABLE posts RENAME v TO w; ALTER TABLE posts RENAME id TO k; ALTER TABLE posts RENAME TO notes",
-    "ALTER TABLE posts ADD copy varchar(20); UPDATE posts SET copy = body; ALTER TABLE posts DROP body; ALTER TABLE posts RENAME copy TO body",
-    "ALTER TABLE posts DROP CONSTRAINT posts_pkey, ADD PRIMARY KEY (views, id); ALTER TABLE posts ADD UNIQUE (id)",
-    "CREATE TABLE next AS TABLE posts; ALTER TABLE next ADD PRIMARY KEY (id); DROP TABLE posts; ALTER TABLE next RENAME TO posts; ALTER PUBLICATION search ADD TABLE posts",
-], ids=["default", "bigint", "renames", "new column", "new key", "new table"])
+@pytest.mark.parametrize(
+    "migration",
+    [
+        "ALTER TABLE posts ADD state text DEFAULT 'live'",
+        "ALTER TABLE posts ALTER id TYPE bigint; INSERT INTO posts (id) VALUES (5000000000)",
+        "ALTER TABLE posts RENAME body TO text; ALTER TABLE posts RENAME v TO w; ALTER TABLE posts RENAME id TO k; ALTER TABLE posts RENAME TO notes",
+        "ALTER TABLE posts ADD copy varchar(20); UPDATE posts SET copy = body; ALTER TABLE posts DROP body; ALTER TABLE posts RENAME copy TO body",
+        "ALTER TABLE posts DROP CONSTRAINT posts_pkey, ADD PRIMARY KEY (views, id); ALTER TABLE posts ADD UNIQUE (id)",
+        "CREATE TABLE next AS TABLE posts; ALTER TABLE next ADD PRIMARY KEY (id); DROP TABLE posts; ALTER TABLE next RENAME TO posts; ALTER PUBLICATION search ADD TABLE posts",
+    ],
+    ids=["default", "bigint", "renames", "new column", "new key", "new table"],
+)
 def test_indexes_attachments_and_embeddings_survive(source, node, service, app, sql, migration):
     sql(f"ALTER TABLE posts ADD embedding vector({DIMENSIONS}); CREATE UNIQUE INDEX ON posts (id)")
     embed(sql, "posts")
@@ -115,7 +127,9 @@ def test_local_objects_in_the_way_are_named_and_kept(source, node, app, sql):
     app("ALTER TABLE posts DROP views")
     problem_with(node, "view public.popular depends on", "resync()")
     same(sql.one("SELECT count(views) FROM popular"), 100)
-    sql("DROP VIEW popular; ALTER TABLE posts ADD mine int; UPDATE posts SET mine = 1; CREATE TABLE own AS SELECT 1 AS id")
+    sql(
+        "DROP VIEW popular; ALTER TABLE posts ADD mine int; UPDATE posts SET mine = 1; CREATE TABLE own AS SELECT 1 AS id"
+    )
     app("ALTER TABLE posts ADD mine int DEFAULT 2")
     problem_with(node, "the column mine", "Rename or drop")
     same(sql.one("SELECT sum(mine) FROM posts"), 100)
@@ -127,7 +141,9 @@ def test_local_objects_in_the_way_are_named_and_kept(source, node, app, sql):
     require_equal(source, node)
 
 
-@pytest.mark.parametrize("harm", ["DROP TABLE posts", "ALTER TABLE posts DROP views CASCADE", "ALTER SUBSCRIPTION vecext_source DISABLE"])
+@pytest.mark.parametrize(
+    "harm", ["DROP TABLE posts", "ALTER TABLE posts DROP views CASCADE", "ALTER SUBSCRIPTION vecext_source DISABLE"]
+)
 def test_local_harm_is_repaired(source, node, app, harm):
     Session(node)(harm)
     app("DELETE FROM posts WHERE id = 1")
