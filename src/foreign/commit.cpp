@@ -353,6 +353,17 @@ bool note_overwritten_points(SentRows sent)
 	return has_late_point;
 }
 
+/* Targets of one collection are declared together, so that their points share one limit. */
+void declare_serial_writes(SentRows sent)
+{
+	const std::span<const WriteTarget *const> targets = all_write_targets();
+	auto *touched = static_cast<TouchedPoints *>(palloc0(sizeof(TouchedPoints) * targets.size()));
+	for_each_sent_row(sent, [&](const PendingRow &row) { touched[row.target->collection_number].add(row.id); });
+	for (const WriteTarget *target : targets)
+		if (touched[target->number].count > 0)
+			declare_touch(target->table, target->remote, Touch::kWrite, touched[target->number]);
+}
+
 SentRows merged_rows()
 {
 	const std::span<const PointHistory> points =
@@ -384,9 +395,8 @@ void reserve_check_and_send()
 	check_overwritten_points();
 	declare_serial_reads();
 	repeat_serial_reads();
-	for (const WriteTarget *target : all_write_targets())
-		if (IsolationIsSerializable() && has_pending_writes(*target, InvalidCommandId))
-			declare_collection_write(target->table, target->remote);
+	if (IsolationIsSerializable())
+		declare_serial_writes(sent);
 	/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */
 	PreCommit_on_commit_actions();
 	PreCommit_CheckForSerializationFailure();

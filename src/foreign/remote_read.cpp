@@ -188,6 +188,7 @@ void RemoteRead::fetch(rows::Read kind)
 	}
 	if (reply.sqlstate == 0 && request_.serial)
 		note_answer(request_.serial, {"POST", path_, message_.bytes()},
+					request_.ids ? ids_of_part() : std::span<const IdBytes>(),
 					{kind == rows::Read::kGroups ? request_.additions.count : request_.columns->count(),
 					 request_.key_place, kind == rows::Read::kNearest},
 					reply.body);

@@ -6,6 +6,7 @@
 extern "C" {
 #include "access/relation.h"
 #include "access/table.h"
+#include "common/hashfn.h"
 #include "storage/lock.h"
 #include "storage/predicate.h"
 #include "utils/acl.h"
@@ -13,6 +14,7 @@ extern "C" {
 #include "utils/snapmgr.h"
 }
 
+#include <algorithm>
 #include <span>
 
 #include "foreign/aliases.h"
@@ -48,39 +50,55 @@ void declare_read(Relation table)
 	conflict_with_open_writers(table, GetTransactionSnapshot());
 }
 
-/* Null if it has been dropped. */
-Relation open_stand_in(Oid foreign_table, const RemoteTable &remote)
+/* The places of hashes come after these. Everybody who touches a point locks kAnyPoint. */
+enum : uint32 { kAnyPoint, kAllPoints, kFirstHash };
+
+BlockNumber page_of(Touch touch, uint32 place)
 {
-	const Oid view = view_named_as(remote);
-	return try_relation_open(OidIsValid(view) ? view : foreign_table, AccessShareLock);
+	return 2 * place + static_cast<uint32>(touch);
+}
+
+void follow_earlier(Relation stand_in, Touch theirs, const TouchedPoints &points)
+{
+	CheckForSerializableConflictIn(stand_in, nullptr, page_of(theirs, points.is_all ? kAnyPoint : kAllPoints));
+	for (uint32 i = 0; i < points.count && !points.is_all; i++)
+		CheckForSerializableConflictIn(stand_in, nullptr, page_of(theirs, points.hashes[i]));
 }
 
 } /* namespace */
 
-void declare_collection_read(Oid foreign_table, const RemoteTable &remote)
+void TouchedPoints::add(const IdBytes &id)
 {
-	if (Relation stand_in = open_stand_in(foreign_table, remote)) {
-		PredicateLockRelation(stand_in, GetTransactionSnapshot());
-		relation_close(stand_in, AccessShareLock);
-	}
+	const uint32 hash = kFirstHash + hash_bytes(id.data(), static_cast<int>(id.size())) / 4;
+	if (is_all || std::ranges::count(std::span(hashes).first(count), hash) > 0)
+		return;
+	is_all = count == hashes.size();
+	if (!is_all)
+		hashes[count++] = hash;
 }
 
-void declare_collection_write(Oid foreign_table, const RemoteTable &remote)
+void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, const TouchedPoints &points)
 {
-	if (Relation stand_in = open_stand_in(foreign_table, remote)) {
-		CheckForSerializableConflictIn(stand_in, nullptr, InvalidBlockNumber);
-		relation_close(stand_in, AccessShareLock);
-	}
+	const Oid view = view_named_as(remote);
+	Relation stand_in = try_relation_open(OidIsValid(view) ? view : foreign_table, AccessShareLock);
+	if (stand_in == nullptr)
+		return;
+	const auto lock = [&](uint32 place) {
+		PredicateLockPage(stand_in, page_of(touch, place), GetTransactionSnapshot());
+	};
+	lock(kAnyPoint);
+	if (points.is_all)
+		lock(kAllPoints);
+	else
+		std::ranges::for_each(std::span(points.hashes).first(points.count), lock);
+	follow_earlier(stand_in, Touch::kWrite, points);
+	if (touch == Touch::kWrite)
+		follow_earlier(stand_in, Touch::kRead, points);
+	relation_close(stand_in, AccessShareLock);
 }
 
-/* PostgreSQL would take a transaction without local writes for one that has read only from its snapshot. So this one
- * declares a write to the foreign table, where nobody holds a predicate lock. */
-void declare_read_through(Oid foreign_table, const List *tables)
+void declare_read_through(const List *tables)
 {
-	if (Relation own = tables != NIL ? try_relation_open(foreign_table, AccessShareLock) : nullptr) {
-		CheckForSerializableConflictIn(own, nullptr, InvalidBlockNumber);
-		relation_close(own, NoLock);
-	}
 	for (int i = 0; i < list_length(tables); i++)
 		if (Relation table = try_table_open(list_nth_oid(tables, i), AccessShareLock)) {
 			declare_read(table);

@@ -6,20 +6,35 @@
  * (serial_reads.h). It then conflicts with each writer whose commit that repetition may miss. The transaction that
  * writes the commit does so with vecext_serial_read() (cluster/collection/rows/row_transaction.h).
  *
- * Write skew can also run through a collection and the database's own tables. So the wrapper's readers and writers of
- * a collection meet at a predicate lock on its view, or on the foreign table if there is no view.
+ * A cycle can also run through a collection and the database's own tables. The wrapper's reads and writes take effect
+ * at their COMMIT. So each COMMIT tells PostgreSQL that it follows the earlier ones with which it shares a written point.
+ * They meet at predicate locks on made-up pages of the collection's view, or of the foreign table if there is no view.
  */
 #pragma once
 
+#include <array>
+
+#include "foreign/ids.h"
 #include "foreign/options.h"
 
 namespace vecext::foreign {
 
 /* For the wrapper's own transaction. `tables` has the Oids of those that lie behind the foreign table. Raises 40001. */
-void declare_read_through(Oid foreign_table, const List *tables);
+void declare_read_through(const List *tables);
 
-/* At the COMMIT of a SERIALIZABLE transaction. Both raise 40001. */
-void declare_collection_read(Oid foreign_table, const RemoteTable &remote);
-void declare_collection_write(Oid foreign_table, const RemoteTable &remote);
+/* Some points by the hashes of their ids, or all points. PostgreSQL would turn many more locks into one for the view. */
+struct TouchedPoints {
+	std::array<uint32, 12> hashes{};
+	uint32 count = 0;
+	bool is_all = false;
+
+	void add(const IdBytes &id);
+};
+
+enum class Touch : uint8_t { kRead, kWrite };
+
+/* At the COMMIT of a SERIALIZABLE transaction. Raises 40001. PostgreSQL then counts the transaction as a writer, and so
+ * does not assume that it has read only from its snapshot. */
+void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, const TouchedPoints &points);
 
 } /* namespace vecext::foreign */

@@ -33,6 +33,7 @@ struct SerialTable {
 	SerialTable *next;
 	bool is_listed = false; /* among those that were read */
 	SerialTable *next_read = nullptr;
+	TouchedPoints touched{};
 };
 
 namespace {
@@ -140,8 +141,12 @@ void note_serial_read(SerialTable *table)
 		table->next_read = std::exchange(serial.read, table);
 }
 
-void note_answer(SerialTable *table, const Request &request, AnswerShape shape, std::string_view answer)
+void note_answer(SerialTable *table, const Request &request, std::span<const IdBytes> ids, AnswerShape shape,
+				 std::string_view answer)
 {
+	table->touched.is_all = table->touched.is_all || ids.empty();
+	for (const IdBytes &id : ids)
+		table->touched.add(id);
 	const Message sent;
 	sent.append(request.path, strlen(request.path) + 1);
 	sent.append(request.body);
@@ -182,9 +187,9 @@ void await_turns_of_reads()
 void declare_serial_reads()
 {
 	for (const SerialTable *table = serial.read; table; table = table->next_read) {
-		declare_collection_read(table->table, table->remote);
+		declare_touch(table->table, table->remote, Touch::kRead, table->touched);
 		if (hold_on(table->remote) == Hold::kNothing)
-			declare_read_through(table->table, own_tables_of(table->remote));
+			declare_read_through(own_tables_of(table->remote));
 	}
 }
 

@@ -28,7 +28,9 @@ struct AnswerShape {
 	bool is_search;
 };
 
-void note_answer(SerialTable *table, const Request &request, AnswerShape shape, std::string_view answer);
+/* `ids` is empty unless the request names its points. */
+void note_answer(SerialTable *table, const Request &request, std::span<const IdBytes> ids, AnswerShape shape,
+				 std::string_view answer);
 
 /* After any read that has succeeded, even a search without rows. */
 void note_serial_read(SerialTable *table);

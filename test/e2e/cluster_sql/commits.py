@@ -732,15 +732,36 @@ def test_of_two_searches_that_each_add_a_nearer_point_one_commits(servers, pair)
         pair[1].refuses("40001", "COMMIT")
 
 
-def test_write_skew_through_a_collection_and_an_own_table_is_refused(servers):
-    sessions, begin = [Session(servers[0]), Session(servers[0])], "BEGIN ISOLATION LEVEL SERIALIZABLE"
-    sessions[0]("CREATE TABLE banks.own AS SELECT 0 AS n")
-    for reader, writer in itertools.product(("banks", "again"), repeat=2):
-        for first, second in (sessions, sessions[::-1]):
-            sessions[0](f"{begin}; TABLE {reader}.east; UPDATE banks.own SET n = n + 1")
-            sessions[1](f"{begin}; TABLE banks.own; {ADD.format(f'{writer}.east', 1)}")
-            first("COMMIT")
-            second.refuses("40001", "COMMIT")
+def test_random_transactions_over_a_collection_and_own_tables_have_an_order(servers, seeds):
+    """They share a database. Each has a point and a row of its own to write."""
+    sessions = [Session(servers[0]) for _ in range(3)]
+    sessions[0](
+        "CREATE TABLE banks.own (id int, payload jsonb, vector vector(4)); CREATE VIEW again.own AS TABLE banks.own"
+    )
+    for seed, turn in itertools.product(seeds, range(30)):
+        draw = random.Random(f"{seed} {turn}")
+        open_accounts(servers[0], with_vectors=True)
+        sessions[0]("TRUNCATE banks.own")
+        schemas = [draw.choice(WAYS[1:]) for _ in sessions]
+        steps = {own: serial_steps(draw, own, ["east", "own"]) for own in range(len(sessions))}
+        results = interleave(draw, sessions, schemas, steps)
+        case = f"seed {seed}, turn {turn}: {schemas} ran {steps}, and committed {results}"
+        stored = {"east": dict.fromkeys(range(6), 0), "own": {}}
+        assert any(explains(order, stored, steps, results) for order in itertools.permutations(results)), case
+
+
+def test_only_a_shared_point_orders_transactions_that_use_an_own_table(servers):
+    (late, other), begin = [Session(servers[0]) for _ in range(2)], "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    late("CREATE TABLE banks.settings AS SELECT 0 AS n")
+    read, insert = "SELECT FROM {}.east WHERE id = {}", "INSERT INTO {}.east (id) VALUES ({})"
+    for theirs, ours, point in itertools.product((read, insert), (read, insert), (1, 2)):
+        late(f"{begin}; TABLE banks.settings")
+        other(f"{begin}; UPDATE banks.settings SET n = n + 1; {theirs.format('again', 1)}; COMMIT")
+        if point == 1 and insert in (theirs, ours):
+            late.refuses("40001", f"{ours.format('banks', point)}; COMMIT")
+            late("ROLLBACK")
+        else:
+            late(f"{ours.format('banks', point)}; COMMIT")
 
 
 def test_no_server_hides_a_write_through_a_nodes_view(node):
