@@ -40,6 +40,10 @@ CREATE TABLE IF NOT EXISTS qdrant_storage.refused_embeddings (
 CREATE OR REPLACE FUNCTION qdrant_storage.admit_embedder() RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
+	-- PostgreSQL fails the second of two concurrent grants. The lock also renews our view of the privileges.
+	IF NOT has_table_privilege(to_regrole('qdrant_embedder'), 'qdrant_storage.refused_embeddings', 'SELECT') THEN
+		LOCK qdrant_storage.retired_probes IN SHARE ROW EXCLUSIVE MODE;
+	END IF;
 	IF NOT has_schema_privilege(to_regrole('qdrant_embedder'), 'qdrant_storage', 'USAGE') THEN
 		GRANT USAGE ON SCHEMA qdrant_storage TO qdrant_embedder;
 	END IF;
@@ -209,7 +213,10 @@ DECLARE
 	relation regclass := (SELECT (qdrant_storage.check_embedding(e)).relation FROM qdrant_storage.embedded_columns e
 		WHERE e.number = refusals_of.number);
 BEGIN
-	IF NOT has_table_privilege(qdrant_storage.calling_role(), relation, 'SELECT') THEN
+	-- A policy may hide the keys.
+	IF NOT has_table_privilege(qdrant_storage.calling_role(), relation, 'SELECT') OR EXISTS (SELECT FROM pg_class t, pg_roles r
+		WHERE (t.oid, rolname) = (relation, qdrant_storage.calling_role()) AND relrowsecurity AND NOT rolbypassrls
+			AND NOT pg_has_role(r.oid, relowner, 'USAGE')) THEN
 		RAISE insufficient_privilege USING MESSAGE = format('permission denied for table %s', relation);
 	END IF;
 	RETURN QUERY SELECT r.key, r.input, r.reason, r.retry_at FROM qdrant_storage.refused_embeddings r

@@ -180,6 +180,18 @@ def test_a_policy_hides_no_row(sql):
     require_current(sql, "notes")
 
 
+def test_refusals_show_no_key_that_a_policy_hides(sql):
+    create(sql, "notes", ["bad text"])
+    same(wrong_texts(sql, "notes"), ["bad text"])
+    keys = "SELECT key FROM qdrant_storage.describe_embeddings() d, qdrant_storage.refusals_of(d.number)"
+    sql("""BEGIN; CREATE ROLE looker; GRANT SELECT ON notes TO looker; GRANT USAGE ON SCHEMA qdrant_storage TO looker;
+        GRANT EXECUTE ON FUNCTION qdrant_storage.describe_embeddings, qdrant_storage.refusals_of TO looker; SET ROLE looker""")
+    same(sql(keys), [(["1"],)])
+    sql("RESET ROLE; ALTER TABLE notes ENABLE ROW LEVEL SECURITY; SET ROLE looker")
+    sql.refuses("42501", keys)
+    sql("ROLLBACK")
+
+
 def test_a_migration_that_breaks_the_column_is_reported_and_mended(sql, service):
     create(sql, "notes", TEXTS)
     require_current(sql, "notes")

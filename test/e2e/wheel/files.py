@@ -6,6 +6,7 @@ import gzip
 import json
 import random
 import uuid
+from concurrent.futures import ThreadPoolExecutor
 
 import numpy
 import pyarrow
@@ -164,10 +165,47 @@ def test_random_numbers_keep_their_digits(db, saved):
                 same(found, list(map(decimal.Decimal, numbers)), f"{digits} digits in {name}")
 
 
-def test_two_stray_quotes_swallow_no_rows(db, saved, capsys):
-    db.load(saved('id\ttext\n1\t"Start\n2\tmiddle\n3\tsize 12"\n4\tlast\n', "strays.tsv"))
-    same(rows(db, "SELECT text FROM strays ORDER BY id"), [('"Start',), ("middle",), ('size 12"',), ("last",)])
-    has(capsys.readouterr().err, "line 2", "quote")
+def test_a_random_tsv_is_read_whole_or_asks_for_its_quoting(db, saved):
+    draw, outcomes = random.Random(1), set()
+    for turn in range(30):
+        quoting, width = draw.random() < 0.5, draw.choice((2, 3))
+        texts = ("a", "b c", '"start', 'end"', *(("x\n\ty", "p\nq") * quoting))
+        wanted = [tuple(draw.choice(texts) for _ in range(width)) for _ in range(3)]
+        cells = [['"' + text.replace('"', '""') + '"' if quoting else text for text in row] for row in wanted]
+        lines = ["\t".join("abc"[:width]), *map("\t".join, cells), "z\t" * width]
+        path, options = saved("\n".join(lines), "drawn.tsv"), {"table": "drawn", "if_exists": "replace"}
+        try:
+            db.load(path, **options)
+            outcomes.add("read")
+        except ValueError as error:
+            outcomes.add("asked" if "--no-quoting" in str(error) else "refused")
+            db.load(path, quoting=quoting, **options)
+        same([row[1:] for row in rows(db, "TABLE drawn ORDER BY id")], [*wanted, ("z",) * width], f"turn {turn}")
+    assert outcomes >= {"read", "asked"}
+
+
+def test_an_append_changes_no_number(db, saved):
+    db.load(saved("i,f\n1,0.5\n"), table="numbers")
+    append = {"table": "numbers", "if_exists": "append"}
+    codes = [(column, text) for column in "if" for text in ("00123", "+4930123")]
+    for column, text in [*codes, ("f", "9007199254740993"), ("f", "0.12345678901234567891")]:
+        for data in (
+            saved(f"{column}\n{text}\n"),
+            saved(json.dumps({column: text}), "n.jsonl"),
+            pyarrow.table({column: [text]}),
+        ):
+            has(refused(db.load, data, **append), repr(text), "would become")
+    has(refused(db.load, saved("i\n00123\n"), types={"i": "text"}, **append), "cannot make it text")
+    db.load(saved("i,f\n0,0.1\n-10,NA\n,1e-3\n"), **append)
+    same(rows(db, "SELECT i, f FROM numbers ORDER BY id"), [(1, 0.5), (0, 0.1), (-10, None), (None, 0.001)])
+
+
+def test_concurrent_loads_of_one_table_take_turns(db, saved):
+    path = saved('v\n"[0.1,0.2,0.3]"\n')
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda _: db.load(path, table="shared", if_exists="append"), range(3)))
+    same(rows(db, "SELECT count(*) FROM shared"), [(3,)])
+    same(rows(db, "SELECT count(*) FROM pg_indexes WHERE tablename = 'shared' AND indexdef ~ 'hnsw'"), [(1,)])
 
 
 def test_an_append_guesses_no_more_than_a_load(db, saved):

@@ -5,6 +5,7 @@ import io
 import numpy
 import pandas
 import polars
+import pyarrow
 from installed import columns, has, refused, rows
 from tap import same
 
@@ -27,12 +28,16 @@ def test_a_frame_of_pandas_keeps_its_values_and_a_named_index(db):
     has(refused(db.load, pandas.DataFrame({"mixed": [1, "a"]}), table="none"), "column mixed")
 
 
-def test_an_index_that_pandas_keeps_as_a_range_stays_too(db, tmp_path):
+def test_an_index_that_pandas_keeps_as_a_range_stays_too(db, tmp_path, capsys):
     frame = pandas.DataFrame({"text": ["a"] * 600}, index=pandas.RangeIndex(100, 1300, 2, name="id"))
     frame.to_parquet(tmp_path / "ranged.parquet")
     for data in (frame, tmp_path / "ranged.parquet"):
         db.load(data, table="ranged", if_exists="replace")
         same(rows(db, "SELECT id FROM ranged ORDER BY id"), [(each,) for each in frame.index])
+    has(capsys.readouterr().err, "ranged.parquet", "only a range")
+    db.load(pyarrow.Table.from_pandas(frame).slice(598), table="ranged", if_exists="replace")
+    same(rows(db, "SELECT id FROM ranged ORDER BY id"), [(1,), (2,)])
+    has(capsys.readouterr().err, "'id'", "left out")
     months = pandas.DataFrame({"month": pandas.period_range("2024-01", periods=2, freq="M")})
     has(refused(db.load, months, table="none"), "'month'", "astype(str)")
 

@@ -109,6 +109,11 @@ def model_fault(model: str, error: psycopg.Error) -> ModelError:
     return ModelError(f"the model {model!r} gives no vector: {reason_of(error)}. {advice}")
 
 
+def take_turn(session: Session, table: str) -> None:
+    """Waits for others who load or index a table of that name. The turn ends with the session."""
+    run(session, "SELECT pg_advisory_lock(hashtextextended('vecext load ' || {}, 0))", table)
+
+
 def existing(session: Session, name: str) -> Table:
     if table := describe(session, name):
         return table

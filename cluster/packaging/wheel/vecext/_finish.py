@@ -29,6 +29,8 @@ def finish(dsn: str, models: Models, name: str) -> None:
         if table.embedded:
             _await_vectors(session, models, table, deadline=float("inf"))
             _report_refused(session, name)
+        _database.take_turn(session, name)
+        table = _database.existing(session, name)
         # Each embedding is an UPDATE, which an earlier index would have had to follow.
         classes = {each.of_qdrant: each.operator_class for each in DISTANCES.values()}
         for column in table.vectors:

@@ -14,6 +14,7 @@ from . import _database, _files, _finish, _layout, _minilm
 from ._copy import copy
 from ._database import Session, Table, compose, identifiers, oid_of, relation, run
 from ._errors import InputError, ModelError
+from ._files import values
 from ._files.source import Source, find
 from ._layout import EMBEDDING, Layout
 from ._models import Models
@@ -37,6 +38,7 @@ _READ_AS_THEY_COME = ("bytea", "interval", "time without time zone")
 
 def load(dsn: str, models: Models, request: Request) -> int:
     with _database.connect(dsn) as session:
+        _database.take_turn(session, request.table)
         table = _database.describe(session, request.table)
         if table and request.if_exists == "fail":
             raise InputError(
@@ -149,7 +151,14 @@ def _append(session: Session, table: Table, request: Request) -> int:
         for name, column in table.columns.items()
         if column.type not in _READ_AS_THEY_COME
     }
+    for given, kind in request.options.types.items():
+        if (name := find(given, types)) and types[name] != kind:
+            raise InputError(
+                f"the column {name!r} has type {table.columns[name].type}, and an append cannot make it {kind}"
+            )
     source = _files.open_source(request.data, dataclasses.replace(request.options, table_types=types))
+    columns = [each if request.options.is_chosen(each.name) else values.unchanging(each) for each in source.columns]
+    source = dataclasses.replace(source, columns=columns)
     names = []
     for column in source.columns:
         if (name := find(column.name, table.columns)) is None:

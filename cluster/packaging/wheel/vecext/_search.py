@@ -38,6 +38,7 @@ _FUSED = """WITH meaning AS (
 ), scaled AS (
     SELECT key, 0.7 * coalesce((score - low) / nullif(high - low, 0), 1) AS score
     FROM meaning, (SELECT min(score) AS low, max(score) AS high FROM meaning WHERE score <> 'NaN') bounds
+    WHERE score <> 'NaN'
     UNION ALL
     SELECT key, 0.3 * score / nullif(max(score) OVER (), 0) FROM words
 ), found AS (

@@ -86,6 +86,7 @@ class Server:
         separator: str | None = None,
         encoding: str | None = None,
         header_line: int | None = None,
+        quoting: bool | None = None,
     ) -> int:
         """Makes a table with indexes, and attaches it as a collection. Returns the number of rows that it has read.
 
@@ -100,7 +101,7 @@ class Server:
             distance: Of the vector indexes: "cosine", which is the default, "euclid" or "dot".
             if_exists: "fail", "append" or "replace".
             types: The types of some columns, such as {"zip": "text"}.
-            format, separator, encoding, header_line: How to read a file that leaves them unclear.
+            format, separator, encoding, header_line, quoting: How to read a file that leaves them unclear.
 
         Raises:
             InputError: The data or an argument is bad. Nothing was changed.
@@ -110,7 +111,7 @@ class Server:
         from ._files.source import Options
         from ._request import Request
 
-        options = Options(format, separator, encoding, header_line, types or {})
+        options = Options(format, separator, encoding, header_line, types or {}, quoting)
         request = Request.of(data, options, table, embed, model, words, language, key, distance, if_exists)
         from . import _load
 

@@ -51,6 +51,7 @@ def _describe_load(parser: argparse.ArgumentParser) -> None:
     add("--separator", type=lambda text: "\t" if text in ("tab", "\\t") else text, help="one character, or tab")
     add("--encoding", help="such as cp1250")
     add("--header-line", type=int, metavar="N", help="0 if there is no header")
+    add("--quoting", action=argparse.BooleanOptionalAction, help="whether quotes enclose values")
 
 
 def _describe_search(parser: argparse.ArgumentParser) -> None:
@@ -78,7 +79,9 @@ def _server(folder: str) -> Server:
 
 
 def _load(given: argparse.Namespace) -> None:
-    options = Options(given.format, given.separator, given.encoding, given.header_line, dict(given.type or ()))
+    options = Options(
+        given.format, given.separator, given.encoding, given.header_line, dict(given.type or ()), given.quoting
+    )
     choices = (given.table, given.embed, given.model, given.words, given.language, given.key, given.distance)
     request = Request.of(given.file, options, *choices, given.if_exists or "fail")
     from ._load import load

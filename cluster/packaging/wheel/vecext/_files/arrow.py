@@ -13,6 +13,7 @@ import pyarrow
 from pyarrow import types
 
 from .._errors import InputError
+from .._progress import note
 from . import matrix, values
 from .source import Column, Options, Rows, Source, column_names
 from .survey import Survey, is_vector
@@ -54,18 +55,23 @@ def wrap(data: Any, options: Options) -> Source:
     if not hasattr(data, "__arrow_c_stream__") and not hasattr(data, "to_records"):
         raise TypeError(f"load() takes a path, a data frame, an Arrow table or a NumPy matrix, not {name}")
     try:
-        reader = pyarrow.RecordBatchReader.from_stream(pyarrow.table(data) if hasattr(data, "to_records") else data)
+        reader = pyarrow.RecordBatchReader.from_stream(_table_of(data) if hasattr(data, "to_records") else data)
     except (ValueError, OverflowError, pyarrow.ArrowException) as error:
         raise InputError(f"cannot read {name}: {'. '.join(map(str, error.args))}") from None
     batches = (batch.slice(first, _BATCH_ROWS) for batch in reader for first in range(0, len(batch), _BATCH_ROWS))
     return _source(name, reader.schema, batches, len(data) if hasattr(data, "__len__") else None, options)
 
 
+def _table_of(frame: Any) -> Any:
+    """A named index becomes a column even if it is a range."""
+    return pyarrow.Table.from_pandas(frame, preserve_index=True if any(frame.index.names) else None)
+
+
 def _source(name: str, schema: Any, batches: Iterator[Any], count: int | None, options: Options) -> Source:
     for field in schema:
         if getattr(field.type, "extension_name", None) == "pandas.period":  # its numbers mean nothing without pandas
             raise InputError(f"{name}: the column {field.name!r} has periods. Convert them with astype(str)")
-    if index := _named_range(schema):
+    if (index := _named_range(schema)) and _fits_rows(name, index, count):
         schema, batches = schema.insert(0, pyarrow.field(index["name"], "int64")), _with_range(batches, index)
     places = [place for place, each in enumerate(schema.names) if not _PANDAS_INDEX.fullmatch(each)]
     names = column_names(name, (schema.names[place] for place in places))
@@ -85,6 +91,16 @@ def _named_range(schema: Any) -> dict[str, Any] | None:
     indexes = (schema.pandas_metadata or {}).get("index_columns", ())
     ranges = (each for each in indexes if isinstance(each, dict) and each.get("name") is not None)
     return next(({**each, "name": str(each["name"])} for each in ranges if str(each["name"]) not in schema.names), None)
+
+
+def _fits_rows(source: str, index: dict[str, Any], count: int | None) -> bool:
+    """Arrow keeps that metadata when it filters or sorts the rows."""
+    fits = len(range(index["start"], index["stop"], index["step"])) == count
+    outcome = "It is wrong if the rows were sorted since" if fits else "It does not fit the rows, so it is left out"
+    note(
+        f"{source}: the index {index['name']!r} is only a range in pandas' metadata. {outcome}. reset_index() avoids that"
+    )
+    return fits
 
 
 def _with_range(batches: Iterator[Any], index: dict[str, Any]) -> Iterator[Any]:

@@ -32,7 +32,7 @@ def read(path: Path, options: Options, usual: str | None) -> Source:
     csv.field_size_limit(max(csv.field_size_limit(), _MAX_VALUE_CHARACTERS))
     file = TextFile(path, options.encoding)
     parser = _Parser(file, options.separator or _separator(file, usual, options.header_line or 1))
-    parser.settle_quoting()
+    parser.settle_quoting(options.quoting)
     line, header = _header(parser, options.header_line)
     surveys = [Survey(name, parser.separator) for name in column_names(file.name, header)]
     count = 0
@@ -59,24 +59,28 @@ class _Parser:
         self.separator = separator
         self._quote: str | None = '"'
 
-    def settle_quoting(self) -> None:
+    def settle_quoting(self, quoting: bool | None) -> None:
         """Many programs write TSV without quoting, so a value can begin with a quotation."""
-        if self.separator == "\t" and (line := self._line_of_stray_quote()):
-            note(f"{self.file.name}: the quote in line {line} quotes no value, so all quotes are read as text")
+        if quoting is False:
             self._quote = None
+        elif quoting is None and self.separator == "\t":
+            self._guess_quoting()
 
-    def _line_of_stray_quote(self) -> int | None:
-        """Two stray quotes can pair. The lines between them then have as many tabs as all others."""
-        tabs = {line.count("\t") for line in self.file.lines() if line.strip()}
-        following = 1
+    def _guess_quoting(self) -> None:
+        """Two stray quotes can pair, and would swallow the rows between them."""
+        following, unclear = 1, None
         try:
             for line, cells in self.records():
-                if len(tabs) == 1 and any("\n" in cell and "\t" in cell for cell in cells):
-                    return line
+                unclear = unclear or (line if _may_be_rows(cells) else None)
                 following = line + 1 + sum(cell.count("\n") for cell in cells)
         except InputError:
-            return following
-        return None
+            note(f"{self.file.name}: the quote in line {following} quotes no value, so all quotes are read as text")
+            self._quote = None
+            return
+        if unclear:
+            doubt = "its quote may begin a value of several lines, or may be text"
+            advice = "Pass --quoting or --no-quoting, or in Python quoting=True or False"
+            raise fault(self.file.name, f"line {unclear}", None, f"{doubt}. {advice}")
 
     def records(self, first_line: int = 1) -> Iterator[Record]:
         """The first line and the cells of each. Spaces around a value of one line are no part of it."""
@@ -106,6 +110,13 @@ class _Parser:
         except InputError:
             pass
         return records
+
+
+def _may_be_rows(cells: list[str]) -> bool:
+    """Whether each line of a TSV record has enough tabs to be a row of its own."""
+    if not any("\n" in cell and "\t" in cell for cell in cells):
+        return False
+    return all(line.count("\t") >= len(cells) - 1 for line in "\t".join(cells).split("\n") if line.strip())
 
 
 def _tidy(cell: str) -> str:
@@ -157,7 +168,7 @@ def _header(parser: _Parser, line: int | None) -> Record:
     above = [cells for number, cells in sample if number < header[0]]
     # Details of an export are set off by an empty row. Without one, they could be the header or data.
     adjacent = itertools.takewhile(any, reversed(above))
-    if any(sum(map(bool, cells)) > 1 and not cells[0].startswith("#") for cells in adjacent):
+    if any(sum(map(bool, cells)) > 1 and not re.match("#.", cells[0]) for cells in adjacent):
         header, above = first, []
     if value := next((cell for cell in header[1] if not is_name(cell)), None):
         raise fault(name, f"line {header[0]}", None, f"{shown(value)} does not look like a name. {_NAME_THE_HEADER}")

@@ -29,6 +29,7 @@ class Options:
     encoding: str | None = None
     header_line: int | None = None
     types: Mapping[str, str] = field(default_factory=dict)
+    quoting: bool | None = None
     table_types: Mapping[str, str] = field(default_factory=dict)
 
     def type_of(self, column: str) -> str | None:

@@ -165,7 +165,7 @@ class Survey:
         """Why a column may not mean the numbers that this type would read."""
         if kind in ("bigint", "float8", "numeric") and self._is_point_unclear(forms):
             return f"{self._examples['point_or_thousands']}, {_UNCLEAR['point_or_thousands']}"
-        return f"{self._examples['code']}, which is no plain integer" if kind == "bigint" and "code" in forms else None
+        return None
 
     def _surprise(self, forms: set[str]) -> str | None:
         """Why a column that has mostly numbers or dates is not typed."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import datetime
 import decimal
 import json
@@ -21,6 +22,7 @@ NUMBER = re.compile(r"[-+]?((\d+\.?\d*|\.\d+)(e[-+]?\d+)?|inf|infinity)", re.ASC
 MOMENT = re.compile(r"(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d)(:\d\d)?(?:\.(\d+))? ?(Z|[-+]\d\d(?::?\d\d)?)?)?", re.ASCII)
 # As JSON, PostgreSQL, and NumPy's str() and repr() print it.
 _LIST = re.compile(r"(?:array\()?\[([^\[\]]*)\](?:,[^\[\]]*\)|\))?|\{([^{}]*)\}")
+_CODE = re.compile(r"\s*(\+\d+\s*$|-?0\d)", re.ASCII)
 _NUMPY_SCALAR = re.compile(r"np\.float\d+\(([^()]*)\)")
 
 
@@ -38,6 +40,23 @@ def column(name: str, kind: str, dimensions: int = 0, decimal_mark: str = ".") -
             raise ValueError(f"{shown(value)} does not fit the type {kind}") from None
 
     return Column(name, kind, parse if kind in ("text", "jsonb") else convert, dimensions)
+
+
+def unchanging(given: Column) -> Column:
+    """For a type that nobody has chosen for these values. It refuses a number that would lose a digit or a sign."""
+    convert = given.convert
+    if not convert or given.type not in ("bigint", "float8", "numeric"):
+        return given
+
+    def checked(value: Any) -> Any:
+        number = convert(value)
+        is_rounded = isinstance(number, float) and not isinstance(value, float) and math.isfinite(number)
+        is_rounded = is_rounded and isinstance(exact_number(str(value).strip().replace(",", ".")), decimal.Decimal)
+        if is_rounded or (isinstance(value, str) and _CODE.match(value)):
+            raise ValueError(f"{shown(value)} would become {number}. The option `types` makes it a {given.type} anyway")
+        return number
+
+    return dataclasses.replace(given, convert=checked)
 
 
 def text(value: Any) -> str:
