@@ -522,8 +522,10 @@ void Node::start_embedding()
 
 void Node::start_following()
 {
-	if (!postgres_ || settings_.cluster.enabled || settings_.storage.recovery_mode)
+	if (settings_.storage.recovery_mode)
 		return;
+	if (!postgres_)
+		return source::forget_source(*pool_);
 	follower_ = std::make_unique<source::Follower>(settings_.source, postgres_->conninfo(), postgres_->files(),
 												   [quota = toc_->quota()] {
 													   quota->check_growth();

@@ -94,7 +94,7 @@ private:
 	std::shared_ptr<dispatch::Cluster> cluster_;
 	std::shared_ptr<inference::Embedder> embedder_;
 	std::shared_ptr<embedding::EmbeddedColumns> embedded_columns_; /* null on a peer */
-	std::unique_ptr<source::Follower> follower_;                   /* null on a peer, and with an external server */
+	std::unique_ptr<source::Follower> follower_;                   /* null with an external server */
 	std::shared_ptr<dispatch::Dispatcher> dispatcher_;
 	std::shared_ptr<snapshot::Snapshots> snapshots_;
 	std::shared_ptr<const auth::Authenticator> authenticator_;

@@ -85,19 +85,22 @@ Publisher &Follower::publisher()
 	return connected;
 }
 
-/* The source may be gone for good, so the tables are released first. */
+/* The source may be gone for good, so the tables are released first. Without source.url, only the subscription knows
+ * the source, and there is no second attempt. */
 std::string Follower::leave(const Orders &orders)
 {
+	const bool is_done = settings_.url.empty() && (orders.has_left || subscriber_->try_to_drop_with_slot());
 	if (!orders.has_left)
 		subscriber_->leave();
 	std::string problem;
 	try {
-		publisher().drop_slot(orders.slot);
+		if (!is_done)
+			publisher().drop_slot(orders.slot);
 	} catch (const model::Error &error) {
 		spdlog::debug("the slot cannot be dropped: {}", error.what());
-		problem = fmt::format("the source cannot be reached, so it may still keep WAL for this node. Run "
-							  "SELECT pg_drop_replication_slot('{}') there.",
-							  orders.slot);
+		problem =
+			fmt::format("the source may still keep WAL for this node. Run SELECT pg_drop_replication_slot('{}') there.",
+						orders.slot);
 	}
 	publisher_.reset();
 	remove_credentials(files_);
@@ -195,8 +198,10 @@ std::string Follower::measure_lag(Position position)
 		level = unconfirmed_.front().time;
 	if (level)
 		subscriber_->note_level(Clock::now() - *level);
-	const bool is_down = !has_all && !subscription.is_running && unconfirmed_.size() > 2;
-	return is_down ? "the subscription is not running. The log has PostgreSQL's reason." : "";
+	if (has_all || unconfirmed_.size() < (subscription.is_running ? kQuietPolls : 3))
+		return "";
+	return subscription.is_running ? "the subscription is behind. It applies many changes, or waits for a local lock."
+								   : "the subscription is not running. The log has PostgreSQL's reason.";
 }
 
 /* Failures that have read the tables come ever more seldom, for the source's sake. */

@@ -30,7 +30,9 @@ SELECT position - '0/0', slot_name IS NOT NULL, (wal_status <> 'lost' AND databa
 FROM pg_current_wal_flush_lsn() AS wal (position) LEFT JOIN pg_replication_slots ON slot_name = {})sql";
 
 /* Whatever can change a row without a record in the stream is in the description. An oid or an xmin also tells of a
- * change that was undone between two polls. A partition's TRUNCATE is not published, so `parts` has their files. */
+ * change that was undone between two polls. `parts` has the files whose change may not be published: those of
+ * partitions, and that of a table which is not published by name and so can be unlogged for a while. `labels` has what
+ * the texts of a column's values depend on. */
 constexpr char kDescribePublication[] = R"sql(
 WITH tables AS MATERIALIZED (
 	SELECT c.oid, relnamespace, nspname, relname, relkind, relfilenode, relispartition, relreplident, attnames, rowfilter,
@@ -43,27 +45,41 @@ described AS (
 			'query', format('SELECT %s FROM %s%s WHERE %s', list, CASE relkind WHEN 'r' THEN 'ONLY ' END, shown, coalesce(rowfilter, 'true')),
 			'member', ARRAY(SELECT r.oid FROM pg_publication_rel r WHERE (prpubid, prrelid) = (p.oid, t.oid)
 				UNION ALL SELECT s.oid FROM pg_publication_namespace s WHERE (pnpubid, pnnspid) = (p.oid, relnamespace)),
-			'parts', ARRAY(WITH RECURSIVE parts (oid, revision) AS (SELECT t.oid, '' WHERE relkind = 'p'
-					UNION ALL SELECT inhrelid, i.xmin::text FROM pg_inherits i JOIN parts ON inhparent = parts.oid)
-				SELECT concat_ws(' ', oid, revision, c.relfilenode) FROM parts JOIN pg_class c USING (oid) ORDER BY 1)) AS json,
-		CASE WHEN relispartition AND NOT pubviaroot AND NOT EXISTS (SELECT FROM pg_publication_rel WHERE (prpubid, prrelid) = (p.oid, t.oid))
+			'parts', CASE WHEN relkind = 'p' OR NOT is_named THEN part_files END) AS json,
+		CASE WHEN relispartition AND NOT pubviaroot AND NOT is_named
 				THEN format('%s is a partition. Run ALTER PUBLICATION %I SET (publish_via_partition_root = true) on the source.', shown, pubname)
 			WHEN key IS NULL THEN format('%s has no primary key among its published columns. Add one on the source, or take the table'
 				' out of the publication.', shown)
+			WHEN unlogged IS NOT NULL THEN format('the changes of %s are not published. Run ALTER TABLE %1$s SET LOGGED on the source.', unlogged)
+			WHEN rowfilter IS NOT NULL AND relreplident <> 'f' AND has_long_values THEN format('a row that enters the filter of %s would lose'
+				' its long values. Drop the filter, or publish all columns and run ALTER TABLE %1$s REPLICA IDENTITY FULL on the source.', shown)
 			WHEN NOT has_schema_privilege(relnamespace, 'USAGE')
 				THEN format('%I may not use the schema %I. Run GRANT USAGE ON SCHEMA %2$I TO %1$I on the source.', current_user, nspname)
 			WHEN NOT may_select THEN format('%I may not read %s. Run GRANT SELECT ON %2$s TO %1$I on the source.', current_user, shown)
 			WHEN row_security_active(t.oid)
 				THEN format('a policy hides rows of %s from %I. Run ALTER ROLE %2$I BYPASSRLS on the source.', shown, current_user) END AS fault
 	FROM pg_publication p, tables t,
+		LATERAL (SELECT EXISTS (SELECT FROM pg_publication_rel WHERE (prpubid, prrelid) = (p.oid, t.oid))) member (is_named),
+		LATERAL (WITH RECURSIVE parts (oid, revision) AS (SELECT t.oid, ''
+				UNION ALL SELECT inhrelid, i.xmin::text FROM pg_inherits i JOIN parts ON inhparent = parts.oid WHERE t.relkind = 'p')
+			SELECT array_agg(oid) AS part_ids, array_agg(concat_ws(' ', oid, revision, c.relfilenode) ORDER BY oid) AS part_files,
+				min(oid::regclass::text) FILTER (WHERE c.relpersistence = 'u' OR c.relkind = 'f') AS unlogged
+			FROM parts JOIN pg_class c USING (oid)) family,
 		LATERAL (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) AS list, array_agg(attname) AS names,
-				bool_and(has_column_privilege(t.oid, attnum, 'SELECT')) AS may_select,
+				bool_and(has_column_privilege(t.oid, attnum, 'SELECT')) AS may_select, bool_or(attstorage <> 'p') AS has_long_values,
 				jsonb_agg(jsonb_build_object('number', attnum, 'name', attname, 'type', typname, 'modifier', modifier,
 					'is_array', is_array AND (typdelim = ',' OR typnamespace = 'pg_catalog'::regnamespace),
 					'home', CASE WHEN typnamespace = 'pg_catalog'::regnamespace THEN 'pg_catalog' ELSE (SELECT extname FROM pg_depend
 						JOIN pg_extension e ON e.oid = refobjid WHERE (classid, objid, deptype) = (y.tableoid, y.oid, 'e')) END,
-					'labels', (SELECT coalesce(jsonb_object_agg(e.oid, enumlabel), '{{}}') FROM pg_enum e WHERE enumtypid = y.oid),
-					'revision', a.xmin::text, 'has_default', atthasmissing) ORDER BY attnum) AS columns
+					'labels', CASE WHEN typnamespace <> 'pg_catalog'::regnamespace THEN (WITH RECURSIVE used (id) AS (SELECT y.oid
+							UNION SELECT unnest(ARRAY[typbasetype, typelem, (SELECT rngsubtype FROM pg_range WHERE id IN (rngtypid, rngmultitypid))]
+								|| ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0)) FROM used JOIN pg_type u ON u.oid = id)
+						SELECT coalesce(jsonb_object_agg(part, label), '{{}}') FROM used,
+							LATERAL (SELECT e.oid, enumlabel::text FROM pg_enum e WHERE enumtypid = id
+								UNION ALL SELECT u.oid, ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = typrelid AND NOT attisdropped ORDER BY 1)::text
+								FROM pg_type u WHERE u.oid = id AND typtype = 'c') found (part, label)) END,
+					'revision', a.xmin::text, 'has_default', EXISTS (SELECT FROM pg_attribute m
+						WHERE m.attrelid = ANY (part_ids) AND m.attname = a.attname AND m.atthasmissing)) ORDER BY attnum) AS columns
 			FROM pg_attribute a,
 				LATERAL (WITH RECURSIVE chain (oid, modifier, is_array, depth) AS (SELECT atttypid, atttypmod, false, 0
 						UNION ALL SELECT CASE typtype WHEN 'd' THEN typbasetype ELSE typelem END,
@@ -208,8 +224,11 @@ void Publisher::drop_slot(const std::string &slot)
 			ask(sql);
 			return;
 		} catch (const postgres::SqlError &error) {
-			if (error.sqlstate() != kObjectInUse || !retries.pause())
+			if (error.sqlstate() != kObjectInUse)
 				throw;
+			if (!retries.pause())
+				throw model::wrong_input(model::bare_text(error) +
+										 " on the source. If that lasts, stop the other copy of this node.");
 		}
 	}
 }

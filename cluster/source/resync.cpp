@@ -45,7 +45,8 @@ void Resync::run_steps()
 {
 	from_ = publisher_.connect_for_copy(&given_up_);
 	to_ = connect_as_replica(plan_.local_conninfo, &given_up_);
-	to_->command(trial_script(plan_.source_conninfo, plan_.publication), std::chrono::steady_clock::now() + kTrialPatience);
+	to_->command(trial_script(plan_.source_conninfo, plan_.publication),
+				 std::chrono::steady_clock::now() + kTrialPatience);
 	spdlog::info("copying the source's tables, because {}", plan_.reason);
 	subscriber_.unsubscribe(plan_.reason);
 	publisher_.drop_slot(plan_.slot);
@@ -57,8 +58,13 @@ void Resync::run_steps()
 	watcher_.start({"source watch", kWatchPeriod}, [this] { watch(); });
 	take_snapshot();
 	has_copied_ = true;
-	for (Table &table : tables_)
-		copy(&table);
+	for (Table &table : tables_) {
+		try {
+			copy(&table);
+		} catch (const postgres::SqlError &error) {
+			throw model::Error(error.kind(), "the copy of " + table.name + " has failed: " + model::bare_text(error));
+		}
+	}
 	from_.reset();
 	{
 		const std::lock_guard lock(mutex_);
@@ -69,7 +75,7 @@ void Resync::run_steps()
 		to_->command(
 			fmt::format("SELECT qdrant_storage.check_source_table({}, {})", table.argument, plan_.is_requested));
 	for (const Table &table : tables_)
-		call_when_unlocked(fmt::format("SELECT qdrant_storage.reshape_source_table({})", table.argument));
+		call_when_unlocked(fmt::format("SELECT qdrant_storage.reshape_source_table({}, false)", table.argument));
 	merge();
 }
 
@@ -154,7 +160,7 @@ void Resync::merge()
 		to_->command("COMMIT");
 	};
 	if (!postgres::retry_on_lock(model::kNoDeadline, attempt, {.most = 5}))
-		throw model::Error(model::ErrorKind::kTimeout, "the resync has lost several deadlocks with local writers");
+		throw model::Error(model::ErrorKind::kTimeout, kLocallyLocked);
 	for (const std::string &report : reports)
 		spdlog::info("{}", report);
 }

@@ -8,6 +8,7 @@
 #include <filesystem>
 
 #include "base/files/small_file.h"
+#include "postgres/sql_error.h"
 #include "postgres/sql_text.h"
 #include "source/table_script.h"
 
@@ -17,7 +18,7 @@ namespace {
 
 using postgres::quote_literal;
 
-constexpr std::chrono::seconds kSubscriberPatience{60};
+constexpr std::chrono::seconds kSubscriberPatience{60}, kDropPatience{10};
 constexpr const char *kCredentialOptions[] = {"passfile", "sslrootcert", "sslcert", "sslkey", "sslcrl"};
 
 /* A keepalive sets latest_end_lsn, after all earlier commits were applied. A busy stream has few, but moves the origin. */
@@ -30,6 +31,9 @@ SELECT subenabled AND ((SELECT due IS NOT NULL FROM qdrant_storage.source) OR NO
 FROM pg_subscription s, LATERAL (SELECT max(received_lsn), max(latest_end_lsn) FROM pg_stat_subscription WHERE subid = s.oid)
 	worker (received, latest)
 WHERE subname = 'vecext_source' AND subdbid = (SELECT oid FROM pg_database WHERE datname = current_database()))sql";
+
+constexpr char kSubscribedDatabases[] = R"sql(
+SELECT datname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE subname = 'vecext_source')sql";
 
 /* Without its slot's name, this needs no source and can run in a transaction. */
 constexpr char kDropSubscription[] = R"sql(
@@ -109,8 +113,19 @@ std::string subscribe_script(const std::string &conninfo, const std::string &pub
 					   level_assignment(age));
 }
 
+void forget_source(postgres::Pool &pool)
+{
+	pool.run(model::kNoDeadline, [](postgres::Connection &connection) {
+		if (connection.command("SELECT FROM qdrant_storage.source").rows() == 0)
+			return;
+		connection.command("SELECT qdrant_storage.release_source_tables(true);"
+						   " DELETE FROM qdrant_storage.followed_tables; DELETE FROM qdrant_storage.source");
+		spdlog::warn("this database was a search replica. Its tables are now ordinary ones, and follow no source");
+	});
+}
+
 Subscriber::Subscriber(const std::string &conninfo, const std::atomic<bool> *ending)
-	: connection_(connect_as_replica(conninfo, ending))
+	: conninfo_(conninfo), connection_(connect_as_replica(conninfo, ending))
 {
 }
 
@@ -178,11 +193,25 @@ void Subscriber::require_resync(const std::string &reason)
 	update(fmt::format("due = coalesce(due, {}), has_left = false", quote_literal(reason)));
 }
 
+/* A restore renames the former database, whose subscription would keep the slot. */
 void Subscriber::unsubscribe(const std::string &reason)
 {
 	require_resync(reason);
-	if (subscription().exists)
-		run(kDropSubscription);
+	const postgres::Result homes = run(kSubscribedDatabases);
+	for (int row = 0; row < homes.rows(); row++)
+		connect_as_replica(conninfo_ + " dbname=" + postgres::quote_option(homes.text(row, 0)), nullptr)
+			->command(kDropSubscription, std::chrono::steady_clock::now() + kDropPatience);
+}
+
+bool Subscriber::try_to_drop_with_slot()
+{
+	try {
+		connection_->command("DROP SUBSCRIPTION vecext_source", std::chrono::steady_clock::now() + kDropPatience);
+		return true;
+	} catch (const postgres::SqlError &error) {
+		spdlog::debug("the subscription cannot drop its slot: {}", error.what());
+		return false;
+	}
 }
 
 void Subscriber::leave()

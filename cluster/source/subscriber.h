@@ -6,6 +6,7 @@
 #pragma once
 
 #include "postgres/data_directory.h"
+#include "postgres/pool.h"
 #include "source/publisher.h"
 
 namespace vecext::source {
@@ -26,6 +27,9 @@ std::string trial_script(const std::string &conninfo, const std::string &publica
 /* The statements that end a resync, within its transaction. `age` is that of the copy's snapshot. */
 std::string subscribe_script(const std::string &conninfo, const std::string &publication, const std::string &slot,
 							 std::chrono::duration<double> age);
+
+/* For an external server, which cannot follow a source. It makes the tables of a restored replica writable. */
+void forget_source(postgres::Pool &pool);
 
 /* What users have asked for. */
 struct Orders {
@@ -69,6 +73,7 @@ public:
 	void require_resync(const std::string &reason); /* it also ends a leave */
 	void unsubscribe(const std::string &reason);    /* it leaves the slot, and requires a resync */
 	void leave();
+	bool try_to_drop_with_slot(); /* through the subscription's own connection string */
 
 	/* Creates and renames tables and columns. It loses no data. */
 	Migration follow(const Publication &publication);
@@ -81,6 +86,7 @@ private:
 	postgres::Result run(const std::string &sql);
 	void update(const std::string &assignments);
 
+	const std::string conninfo_;
 	std::unique_ptr<postgres::Connection> connection_;
 };
 

@@ -16,6 +16,21 @@ BEGIN
 	RAISE insufficient_privilege USING MESSAGE = format('%s follows a source, so write to the source instead', TG_RELID::regclass);
 END $$;
 
+-- A subscription matches columns by name. So until the next poll, a new one of the source would overwrite a local one.
+-- The argument has a null for each of the source's columns. Generated columns are not computed yet.
+CREATE OR REPLACE FUNCTION qdrant_storage.keep_local_columns() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+DECLARE
+	theirs jsonb := TG_ARGV[0];
+BEGIN
+	IF jsonb_populate_record(NEW, theirs) *<> jsonb_populate_record(OLD, theirs) THEN
+		SELECT theirs || coalesce(jsonb_object_agg(attname, NULL::text), '{}') INTO theirs FROM pg_attribute WHERE attrelid = TG_RELID AND attgenerated <> '';
+		IF jsonb_populate_record(NEW, theirs) *<> jsonb_populate_record(OLD, theirs) THEN
+			RAISE duplicate_column USING MESSAGE = format('the source would overwrite a local column of %s', TG_RELID::regclass);
+		END IF;
+	END IF;
+	RETURN NEW;
+END $$;
+
 CREATE OR REPLACE FUNCTION qdrant_storage.source_columns(t jsonb) RETURNS TABLE (number integer, name name, type text)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 	SELECT number, name, coalesce((SELECT format_type(CASE WHEN is_array THEN typarray ELSE y.oid END, modifier) FROM pg_type y
@@ -44,11 +59,15 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 	WHERE attrelid = to_regclass(shown) GROUP BY shown
 $$;
 
--- The subscription and a resync run as replicas, so the trigger stops everybody else. Local columns stay writable.
+-- The subscription and a resync run as replicas. The first trigger stops everybody else, and the second checks them.
+-- Its name sorts before those of a user's triggers, which may set local columns.
 CREATE OR REPLACE FUNCTION qdrant_storage.guard_source_table(t jsonb) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
 	EXECUTE format('CREATE OR REPLACE TRIGGER vecext_source BEFORE INSERT OR DELETE OR TRUNCATE OR UPDATE OF %s ON %I.%I'
 		' EXECUTE FUNCTION qdrant_storage.refuse_source_write()', qdrant_storage.source_list(t, '%1$I'), t ->> 'schema', t ->> 'name');
+	EXECUTE format('CREATE OR REPLACE TRIGGER _vecext_source BEFORE UPDATE ON %I.%I FOR EACH ROW'
+		' EXECUTE FUNCTION qdrant_storage.keep_local_columns(%L); ALTER TABLE %1$I.%2$I ENABLE REPLICA TRIGGER _vecext_source',
+		t ->> 'schema', t ->> 'name', (SELECT jsonb_object_agg(name, NULL::text) FROM qdrant_storage.source_columns(t)));
 END $$;
 
 CREATE OR REPLACE FUNCTION qdrant_storage.release_source_tables(is_all boolean) RETURNS void
@@ -59,7 +78,7 @@ BEGIN
 	FOR relation IN SELECT tgrelid FROM qdrant_storage.followed_tables JOIN pg_trigger
 		ON (tgrelid, tgname) = (to_regclass(format('%I.%I', schema_name, table_name)), 'vecext_source') WHERE is_all OR NOT is_published
 	LOOP
-		EXECUTE format('DROP TRIGGER vecext_source ON %s', relation);
+		EXECUTE format('DROP TRIGGER vecext_source ON %s; DROP TRIGGER IF EXISTS _vecext_source ON %1$s', relation);
 	END LOOP;
 END $$;
 )sql";
@@ -82,6 +101,8 @@ BEGIN
 		RAISE reserved_name USING MESSAGE = format('the schema of %I.%I is reserved here. Take the table out of the publication.', home, wanted);
 	ELSIF to_regclass(format('%I.%I', home, wanted)) IS NOT NULL THEN
 		RAISE duplicate_table USING MESSAGE = format('the source publishes %I.%I, but a local table has that name. Rename or drop it.', home, wanted);
+	ELSIF EXISTS (SELECT FROM pg_type WHERE (typnamespace, typname, typelem) = (to_regnamespace(quote_ident(home)), wanted, 0)) THEN
+		RAISE duplicate_object USING MESSAGE = format('%I.%I is the name of a type here. Take the table out of the publication.', home, wanted);
 	END IF;
 	EXECUTE format('CREATE SCHEMA IF NOT EXISTS %I', home);
 	SELECT * INTO own FROM qdrant_storage.followed_tables WHERE origin = (t ->> 'origin')::oid
@@ -166,7 +187,8 @@ LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 		OR EXISTS (SELECT FROM jsonb_array_elements(old -> 'columns') a FULL JOIN jsonb_array_elements(new -> 'columns') b
 			ON a -> 'number' = b -> 'number'
 			WHERE old -> 'file' <> new -> 'file' AND a -> 'revision' IS DISTINCT FROM b -> 'revision' OR CASE
-				WHEN a IS NULL THEN (b -> 'has_default')::boolean ELSE (b @> (a - '{revision,has_default}'::text[])) IS NOT TRUE END)
+				WHEN a IS NULL THEN (b -> 'has_default')::boolean OR old -> 'generated' ? (b ->> 'name')
+				ELSE (b @> (a - '{revision,has_default}'::text[])) IS NOT TRUE END)
 $$;
 
 -- `is_migrating` says that the source's tables have changed since the last poll. `generated` names new columns that are left out.
@@ -207,7 +229,8 @@ END $$;
 /* The steps of a resync, in their order. */
 constexpr char kSourceResync[] = R"sql(
 -- It drops and retypes columns, and replaces the key. PostgreSQL names the local objects that are in the way.
-CREATE OR REPLACE FUNCTION qdrant_storage.reshape_source_table(t jsonb) RETURNS void
+-- A change of the key deletes rows, so it is left to the transaction that brings them back.
+CREATE OR REPLACE FUNCTION qdrant_storage.reshape_source_table(t jsonb, may_delete boolean) RETURNS void
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET lock_timeout = '1500ms' AS $$
 DECLARE
 	n record := qdrant_storage.source_names(t);
@@ -217,15 +240,16 @@ DECLARE
 	retyped name[] := ARRAY(SELECT name FROM qdrant_storage.source_columns(t) JOIN pg_attribute ON (attrelid, attname) = (relation, name)
 		WHERE format_type(atttypid, atttypmod) <> type);
 	has_new_key boolean := (qdrant_storage.key_sql_of(relation) ->> 'names') IS DISTINCT FROM n.key;
+	deletes boolean := has_new_key OR t -> 'key' ?| retyped::text[];
 	conversion text;
 	step text;
 	c record;
 BEGIN
-	IF gone = '{}' AND retyped = '{}' AND NOT has_new_key THEN
+	IF gone = '{}' AND retyped = '{}' AND NOT has_new_key OR deletes AND NOT may_delete THEN
 		RETURN;
 	END IF;
 	EXECUTE format('DROP TRIGGER IF EXISTS vecext_source ON %s', relation);
-	IF has_new_key OR t -> 'key' ?| retyped::text[] THEN
+	IF deletes THEN
 		EXECUTE format('DELETE FROM %s t WHERE NOT EXISTS (SELECT FROM %s f WHERE %s)', relation, n.fresh, n.matches);
 		EXECUTE format('DELETE FROM %s WHERE ctid IN (SELECT ctid FROM (SELECT ctid, row_number() OVER (PARTITION BY %s) FROM %1$s) r'
 			' WHERE row_number > 1)', relation, n.key);
@@ -276,7 +300,7 @@ BEGIN
 	EXECUTE format('CREATE TEMPORARY TABLE %s (%s)', n.fresh, qdrant_storage.source_list(t, '%1$I %2$s'));
 	EXECUTE format('SELECT EXISTS (SELECT FROM %s)', n.shown) INTO needs_merge;
 	IF NOT needs_merge THEN
-		PERFORM qdrant_storage.reshape_source_table(t);
+		PERFORM qdrant_storage.reshape_source_table(t, true);
 	END IF;
 	target := format('%s (%s)', CASE WHEN needs_merge THEN n.fresh ELSE n.shown END, qdrant_storage.source_list(t, '%1$I'));
 END $$;
@@ -295,7 +319,7 @@ BEGIN
 	END IF;
 	IF lost >= 10 AND 2 * lost > total THEN
 		RAISE object_not_in_prerequisite_state USING MESSAGE = format('a resync would delete %s of the %s rows of %s.'
-			' If the source is the right one, CALL qdrant_admin.resync().', lost, total, n.shown);
+			' If the source is the right one, or its keys have changed, CALL qdrant_admin.resync().', lost, total, n.shown);
 	END IF;
 END $$;
 
@@ -303,8 +327,10 @@ END $$;
 CREATE OR REPLACE FUNCTION qdrant_storage.merge_source_table(t jsonb, OUT deleted bigint, OUT written bigint)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-	n record := qdrant_storage.source_names(t);
+	n record;
 BEGIN
+	PERFORM qdrant_storage.reshape_source_table(t, true);
+	n := qdrant_storage.source_names(t);
 	EXECUTE format('DELETE FROM %s t WHERE NOT EXISTS (SELECT FROM %s f WHERE %s)', n.shown, n.fresh, n.matches);
 	GET DIAGNOSTICS deleted = ROW_COUNT;
 	EXECUTE format('MERGE INTO %s t USING %s f ON %s WHEN MATCHED AND ROW(%s)::record *<> ROW(%s)::record THEN UPDATE SET %s'

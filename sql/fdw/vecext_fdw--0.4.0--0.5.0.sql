@@ -336,7 +336,8 @@ BEGIN
 	ELSIF is_done AND wish = 'leave' AND s.problem IS NOT NULL THEN
 		RAISE WARNING '%', s.problem;
 	ELSIF NOT is_done AND clock_timestamp() - since > patience THEN
-		RAISE system_error USING MESSAGE = concat_ws(': ', 'the tables are still behind their source', s.problem);
+		RAISE system_error USING MESSAGE = CASE WHEN wish IS NOT NULL THEN 'vecextd has not taken the request yet'
+			ELSE concat_ws(': ', 'the tables are still behind their source', s.problem) END;
 	ELSIF NOT is_done AND (wish IS NULL OR s.is_copying) AND s.problem IS DISTINCT FROM told AND s.problem IS NOT NULL THEN
 		RAISE NOTICE '%', s.problem;
 		told := s.problem;
@@ -369,10 +370,10 @@ END $$;
 
 CREATE PROCEDURE resync() LANGUAGE plpgsql AS $$
 BEGIN
-	CALL qdrant_admin.await_follower('resync', NULL);
+	CALL qdrant_admin.await_follower('resync', '2 minutes');
 END $$;
 
 CREATE PROCEDURE leave_source() LANGUAGE plpgsql AS $$
 BEGIN
-	CALL qdrant_admin.await_follower('leave', NULL);
+	CALL qdrant_admin.await_follower('leave', '2 minutes');
 END $$;

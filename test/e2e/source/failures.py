@@ -151,6 +151,38 @@ def test_leaving_keeps_the_tables_and_outlasts_a_restart(source, node, app, sql)
     same((sql.one("SELECT count(*) FROM posts"), source.slots()), (99, []))
 
 
+def test_a_restored_dump_follows_again_or_becomes_ordinary(cluster, source, node, app, sql):
+    """As in the manual's recipes, the former database stays beside the restored one."""
+    dump = subprocess.check_output([Path(os.environ["STAGE_BIN"], "pg_dump"), "--no-subscriptions", node.conninfo])
+    outside = Session(node, dbname="template1")
+    for name in ("restored", "external"):
+        outside(f"CREATE DATABASE {name} TEMPLATE template0")
+        restore = [Path(os.environ["STAGE_BIN"], "psql"), "-Xq", "-vON_ERROR_STOP=1", f"{node.conninfo} dbname={name}"]
+        subprocess.run(restore, input=dump, check=True, stdout=subprocess.DEVNULL)
+    other = cluster.single({"postgres.url": f"{node.conninfo} dbname=external"}).start()
+    same((Session(other)("DELETE FROM posts"), other.get("/collections/posts")["status"]), (100, "green"))
+    other.stop()
+    outside("ALTER DATABASE postgres ALLOW_CONNECTIONS false")
+    outside("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = 'postgres'")
+    outside(
+        "ALTER DATABASE postgres RENAME TO spare; ALTER DATABASE restored RENAME TO postgres; ALTER DATABASE spare ALLOW_CONNECTIONS true"
+    )
+    app("DELETE FROM posts WHERE id = 1")
+    require_equal(source, node.restart())
+    Session(node)("DROP DATABASE spare (FORCE)")
+
+
+def test_leaving_needs_no_settings(source, node, app):
+    node.settings |= dict.fromkeys(source.settings())
+    try:
+        problem_with(node.restart(), "source.url is not set")
+        Session(node)("CALL qdrant_admin.leave_source()")
+        same(source.slots(), [])
+    finally:
+        node.settings |= source.settings()
+        node.restart()
+
+
 def test_bad_settings_end_the_start_without_the_password(cluster):
     named = {"source.publication": "search"}
     for settings, message in (

@@ -20,8 +20,9 @@ from tap import in_long_run, same
 
 ROWS = 150
 START = f"""
-    DROP TYPE IF EXISTS mood CASCADE; CREATE TYPE mood AS ENUM ('sad', 'glad');
-    ALTER TABLE posts ADD mood mood, ADD c0 int, ADD long text;
+    DROP TYPE IF EXISTS mood, felt CASCADE; CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE TYPE felt AS (moods mood[]);
+    ALTER TABLE posts ADD mood mood, ADD c0 int, ADD long text, ADD felt felt DEFAULT '({{glad}})';
+    ALTER TABLE posts ALTER felt DROP DEFAULT;
     CREATE TABLE parted (id int PRIMARY KEY, body text) PARTITION BY RANGE (id);
     CREATE TABLE low PARTITION OF parted FOR VALUES FROM (0) TO (20);
     CREATE TABLE high PARTITION OF parted FOR VALUES FROM (20) TO ({ROWS});
@@ -40,7 +41,7 @@ def write_once(app, draw):
         f"UPDATE posts SET long = (SELECT string_agg(md5(n::text), E'\\t') FROM generate_series(1, {number}) n) WHERE id = {row}",
         f"UPDATE posts SET id = {draw.randrange(ROWS)} WHERE id = {row}",
         f"DELETE FROM posts WHERE id = {row}",
-        f"INSERT INTO parted VALUES ({row}, '{number}') ON CONFLICT (id) DO UPDATE SET body = excluded.body",
+        f"INSERT INTO parted (id, body) VALUES ({row}, '{number}') ON CONFLICT (id) DO UPDATE SET body = excluded.body",
         *(f"UPDATE posts SET {name} = '{number}' WHERE id % 30 = {row % 30}" for (name,) in app(NUMBERS)),
         *(f"INSERT INTO {name} VALUES ({number}) ON CONFLICT DO NOTHING" for (name,) in app(OTHERS)),
     ]
@@ -66,8 +67,17 @@ def migration(app, draw):
         [f"ALTER TABLE posts ADD c{new} int DEFAULT random() * 100"],
         [f"ALTER TABLE posts ADD x{new} int", f"UPDATE posts SET x{new} = 1", f"ALTER TABLE posts DROP x{new}"],
         [f"ALTER TABLE posts ALTER id TYPE {draw.choice(('int', 'bigint'))}"],
-        [f"ALTER TYPE mood RENAME VALUE '{app.one('SELECT enum_first(NULL::mood)')}' TO 'mood {new}'"],
+        [
+            f"ALTER TYPE mood RENAME VALUE '{draw.choice(app.one('SELECT enum_range(NULL::mood)::text[]'))}' TO 'mood {new}'"
+        ],
         ["VACUUM FULL posts"],
+        [f"ALTER TABLE parted ADD p{new} int {draw.choice(('', 'DEFAULT 7'))}"],
+        [
+            f"ALTER TABLE posts ADD g{new} int GENERATED ALWAYS AS (7) STORED",
+            "SELECT pg_sleep(0.1)",
+            f"ALTER TABLE posts ALTER g{new} DROP EXPRESSION",
+        ],
+        [f"ALTER TYPE felt ADD ATTRIBUTE a{new} int"],
         ["TRUNCATE low"],
         [
             "ALTER TABLE parted DETACH PARTITION low",

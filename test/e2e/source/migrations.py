@@ -47,9 +47,60 @@ def test_types_arrive_as_themselves_or_as_texts(source, node, app):
 
 
 def test_row_filters_and_column_lists_apply(node, app):
-    app("ALTER PUBLICATION search SET TABLE posts (id, body) WHERE (id > 10); INSERT INTO posts (id) VALUES (0), (101)")
+    app("ALTER PUBLICATION search SET TABLE posts WHERE (id > 10)")
+    problem_with(node, "REPLICA IDENTITY FULL")
+    app(
+        "ALTER PUBLICATION search SET TABLE posts (id, views) WHERE (id > 10); INSERT INTO posts (id) VALUES (0), (101)"
+    )
     catch_up(node)
-    same(Session(node)("SELECT min(id), max(id), max(to_jsonb(posts)::text) ~ 'views' FROM posts"), [(11, 101, False)])
+    same(Session(node)("SELECT min(id), max(id), max(to_jsonb(posts)::text) ~ 'body' FROM posts"), [(11, 101, False)])
+
+
+@pytest.mark.parametrize(
+    ("table", "migration"),
+    [
+        (
+            "(id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE s.q PARTITION OF s.t DEFAULT",
+            "ALTER TABLE s.t ADD n int DEFAULT 1",
+        ),
+        ("(id int PRIMARY KEY, g int GENERATED ALWAYS AS (id) STORED)", "ALTER TABLE s.t ALTER g DROP EXPRESSION"),
+        (
+            "(id int PRIMARY KEY)",
+            "ALTER TABLE s.t SET UNLOGGED; INSERT INTO s.t VALUES (2); ALTER TABLE s.t SET LOGGED",
+        ),
+        ("(id int PRIMARY KEY, c s.outer DEFAULT '({a})')", "ALTER TYPE s.inner RENAME VALUE 'a' TO 'b'"),
+        ("(id int PRIMARY KEY, c s.outer DEFAULT '({a})')", "ALTER TYPE s.outer ADD ATTRIBUTE n int"),
+    ],
+    ids=["partitioned default", "dropped expression", "unlogged", "nested label", "attribute"],
+)
+def test_a_change_without_a_record_is_found(source, node, app, table, migration):
+    app("DROP SCHEMA IF EXISTS s CASCADE; CREATE SCHEMA s; GRANT USAGE ON SCHEMA s TO reader")
+    app("CREATE TYPE s.inner AS ENUM ('a'); CREATE TYPE s.outer AS (labels s.inner[])")
+    app(
+        f"CREATE TABLE s.t {table}; INSERT INTO s.t VALUES (1); ALTER PUBLICATION search SET (publish_via_partition_root)"
+    )
+    source.admin()("ALTER PUBLICATION search ADD TABLES IN SCHEMA s")
+    Session(node)("CALL qdrant_admin.resync()")
+    app(migration)
+    require_equal(source, node)
+
+
+def test_a_reader_never_misses_the_rows_whose_keys_change(source, node, app, sql):
+    counts, stop = set(), threading.Event()
+
+    def count():
+        while not stop.is_set():
+            counts.add(sql.one("SELECT count(*) FROM posts"))
+
+    app("ALTER TABLE posts ALTER id TYPE uuid USING md5(id::text)::uuid")
+    problem_with(node, "its keys have changed")
+    with ThreadPoolExecutor() as pool, contextlib.ExitStack() as ending:
+        ending.callback(stop.set)
+        counter = pool.submit(count)
+        Session(node)("CALL qdrant_admin.resync()")
+    counter.result()
+    same(counts, {100})
+    require_equal(source, node)
 
 
 def test_harmless_changes_need_no_resync(source, node, app):
@@ -64,6 +115,10 @@ def test_harmless_changes_need_no_resync(source, node, app):
     ):
         app(statement)
         require_equal(source, node, statement)
+    Session(node)("ALTER TABLE posts ADD embedding_size int GENERATED ALWAYS AS (length(body)) STORED")
+    app("UPDATE posts SET body = 'four'")
+    catch_up(node)
+    same(Session(node).one("SELECT embedding_size FROM posts"), 4)
     same(resyncs(node), before)
 
 
@@ -130,7 +185,7 @@ def test_local_objects_in_the_way_are_named_and_kept(source, node, app, sql):
     sql(
         "DROP VIEW popular; ALTER TABLE posts ADD mine int; UPDATE posts SET mine = 1; CREATE TABLE own AS SELECT 1 AS id"
     )
-    app("ALTER TABLE posts ADD mine int DEFAULT 2")
+    app("ALTER TABLE posts ADD mine int DEFAULT 2; UPDATE posts SET body = ''")
     problem_with(node, "the column mine", "Rename or drop")
     same(sql.one("SELECT sum(mine) FROM posts"), 100)
     sql("ALTER TABLE posts DROP mine")
