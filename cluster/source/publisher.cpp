@@ -30,9 +30,8 @@ SELECT position - '0/0', slot_name IS NOT NULL, (wal_status <> 'lost' AND databa
 FROM pg_current_wal_flush_lsn() AS wal (position) LEFT JOIN pg_replication_slots ON slot_name = {})sql";
 
 /* Whatever can change a row without a record in the stream is in the description. An oid or an xmin also tells of a
- * change that was undone between two polls. `parts` has the files whose change may not be published: those of
- * partitions, and that of a table which is not published by name and so can be unlogged for a while. `labels` has what
- * the texts of a column's values depend on. */
+ * change that was undone between two polls. A partition's TRUNCATE is not published, so `parts` has their files.
+ * `labels` has what the texts of a column's values depend on. */
 constexpr char kDescribePublication[] = R"sql(
 WITH tables AS MATERIALIZED (
 	SELECT c.oid, relnamespace, nspname, relname, relkind, relfilenode, relispartition, relreplident, attnames, rowfilter,
@@ -45,14 +44,14 @@ described AS (
 			'query', format('SELECT %s FROM %s%s WHERE %s', list, CASE relkind WHEN 'r' THEN 'ONLY ' END, shown, coalesce(rowfilter, 'true')),
 			'member', ARRAY(SELECT r.oid FROM pg_publication_rel r WHERE (prpubid, prrelid) = (p.oid, t.oid)
 				UNION ALL SELECT s.oid FROM pg_publication_namespace s WHERE (pnpubid, pnnspid) = (p.oid, relnamespace)),
-			'parts', CASE WHEN relkind = 'p' OR NOT is_named THEN part_files END) AS json,
+			'parts', CASE WHEN relkind = 'p' THEN part_files END) AS json,
 		CASE WHEN relispartition AND NOT pubviaroot AND NOT is_named
 				THEN format('%s is a partition. Run ALTER PUBLICATION %I SET (publish_via_partition_root = true) on the source.', shown, pubname)
 			WHEN key IS NULL THEN format('%s has no primary key among its published columns. Add one on the source, or take the table'
 				' out of the publication.', shown)
 			WHEN unlogged IS NOT NULL THEN format('the changes of %s are not published. Run ALTER TABLE %1$s SET LOGGED on the source.', unlogged)
-			WHEN rowfilter IS NOT NULL AND relreplident <> 'f' AND has_long_values THEN format('a row that enters the filter of %s would lose'
-				' its long values. Drop the filter, or publish all columns and run ALTER TABLE %1$s REPLICA IDENTITY FULL on the source.', shown)
+			WHEN rowfilter IS NOT NULL AND partly_logged IS NOT NULL AND has_long_values THEN format('a row that enters the filter of %s would lose'
+				' its long values. Drop the filter, or publish all columns and run ALTER TABLE %s REPLICA IDENTITY FULL on the source.', shown, partly_logged)
 			WHEN NOT has_schema_privilege(relnamespace, 'USAGE')
 				THEN format('%I may not use the schema %I. Run GRANT USAGE ON SCHEMA %2$I TO %1$I on the source.', current_user, nspname)
 			WHEN NOT may_select THEN format('%I may not read %s. Run GRANT SELECT ON %2$s TO %1$I on the source.', current_user, shown)
@@ -63,7 +62,8 @@ described AS (
 		LATERAL (WITH RECURSIVE parts (oid, revision) AS (SELECT t.oid, ''
 				UNION ALL SELECT inhrelid, i.xmin::text FROM pg_inherits i JOIN parts ON inhparent = parts.oid WHERE t.relkind = 'p')
 			SELECT array_agg(oid) AS part_ids, array_agg(concat_ws(' ', oid, revision, c.relfilenode) ORDER BY oid) AS part_files,
-				min(oid::regclass::text) FILTER (WHERE c.relpersistence = 'u' OR c.relkind = 'f') AS unlogged
+				min(oid::regclass::text) FILTER (WHERE c.relpersistence = 'u' OR c.relkind = 'f') AS unlogged,
+				min(oid::regclass::text) FILTER (WHERE c.relreplident <> 'f') AS partly_logged
 			FROM parts JOIN pg_class c USING (oid)) family,
 		LATERAL (SELECT string_agg(quote_ident(attname), ', ' ORDER BY attnum) AS list, array_agg(attname) AS names,
 				bool_and(has_column_privilege(t.oid, attnum, 'SELECT')) AS may_select, bool_or(attstorage <> 'p') AS has_long_values,
@@ -89,8 +89,8 @@ described AS (
 					SELECT * FROM chain ORDER BY depth DESC LIMIT 1) base JOIN pg_type y USING (oid)
 			WHERE attrelid = t.oid AND attname = ANY (attnames)
 				AND (attgenerated = '' OR current_setting('server_version_num')::integer >= 180000)) published,
-		LATERAL (SELECT ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = t.oid AND attgenerated <> '' AND NOT attisdropped
-			AND attname <> ALL (names) ORDER BY attnum)) left_out (generated),
+		LATERAL (SELECT coalesce(jsonb_object_agg(attnum, attname), '{{}}') FROM pg_attribute
+			WHERE attrelid = t.oid AND attgenerated <> '' AND NOT attisdropped AND attname <> ALL (names)) left_out (generated),
 		LATERAL (SELECT CASE WHEN bool_and(attname = ANY (names)) THEN array_agg(attname ORDER BY place) END
 			FROM pg_index, unnest(indkey::smallint[]) WITH ORDINALITY k (attnum, place) JOIN pg_attribute USING (attnum)
 			WHERE indrelid = t.oid AND attrelid = t.oid AND place <= indnkeyatts

@@ -17,16 +17,18 @@ BEGIN
 END $$;
 
 -- A subscription matches columns by name. So until the next poll, a new one of the source would overwrite a local one.
--- The argument has a null for each of the source's columns. Generated columns are not computed yet.
+-- The arguments are the source's columns. Naming the others in the trigger would keep users from dropping them.
 CREATE OR REPLACE FUNCTION qdrant_storage.keep_local_columns() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
-	theirs jsonb := TG_ARGV[0];
+	test text := (SELECT string_agg(format('ROW(($1).%1$I)::record *<> ROW(($2).%1$I)::record', attname), ' OR ') FROM pg_attribute
+		WHERE attrelid = TG_RELID AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND attname <> ALL (TG_ARGV));
+	differs boolean;
 BEGIN
-	IF jsonb_populate_record(NEW, theirs) *<> jsonb_populate_record(OLD, theirs) THEN
-		SELECT theirs || coalesce(jsonb_object_agg(attname, NULL::text), '{}') INTO theirs FROM pg_attribute WHERE attrelid = TG_RELID AND attgenerated <> '';
-		IF jsonb_populate_record(NEW, theirs) *<> jsonb_populate_record(OLD, theirs) THEN
-			RAISE duplicate_column USING MESSAGE = format('the source would overwrite a local column of %s', TG_RELID::regclass);
-		END IF;
+	IF test IS NOT NULL THEN
+		EXECUTE 'SELECT ' || test INTO differs USING NEW, OLD;
+	END IF;
+	IF differs THEN
+		RAISE duplicate_column USING MESSAGE = format('the source would overwrite a local column of %s', TG_RELID::regclass);
 	END IF;
 	RETURN NEW;
 END $$;
@@ -60,14 +62,14 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- The subscription and a resync run as replicas. The first trigger stops everybody else, and the second checks them.
--- Its name sorts before those of a user's triggers, which may set local columns.
+-- A user's triggers may set local columns. So its name sorts before theirs, and it skips their statements.
 CREATE OR REPLACE FUNCTION qdrant_storage.guard_source_table(t jsonb) RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 BEGIN
 	EXECUTE format('CREATE OR REPLACE TRIGGER vecext_source BEFORE INSERT OR DELETE OR TRUNCATE OR UPDATE OF %s ON %I.%I'
 		' EXECUTE FUNCTION qdrant_storage.refuse_source_write()', qdrant_storage.source_list(t, '%1$I'), t ->> 'schema', t ->> 'name');
-	EXECUTE format('CREATE OR REPLACE TRIGGER _vecext_source BEFORE UPDATE ON %I.%I FOR EACH ROW'
-		' EXECUTE FUNCTION qdrant_storage.keep_local_columns(%L); ALTER TABLE %1$I.%2$I ENABLE REPLICA TRIGGER _vecext_source',
-		t ->> 'schema', t ->> 'name', (SELECT jsonb_object_agg(name, NULL::text) FROM qdrant_storage.source_columns(t)));
+	EXECUTE format('CREATE OR REPLACE TRIGGER "!vecext_source" BEFORE UPDATE ON %I.%I FOR EACH ROW WHEN (pg_trigger_depth() = 0)'
+		' EXECUTE FUNCTION qdrant_storage.keep_local_columns(%s); ALTER TABLE %1$I.%2$I ENABLE REPLICA TRIGGER "!vecext_source"',
+		t ->> 'schema', t ->> 'name', qdrant_storage.source_list(t, '%1$L'));
 END $$;
 
 CREATE OR REPLACE FUNCTION qdrant_storage.release_source_tables(is_all boolean) RETURNS void
@@ -78,7 +80,7 @@ BEGIN
 	FOR relation IN SELECT tgrelid FROM qdrant_storage.followed_tables JOIN pg_trigger
 		ON (tgrelid, tgname) = (to_regclass(format('%I.%I', schema_name, table_name)), 'vecext_source') WHERE is_all OR NOT is_published
 	LOOP
-		EXECUTE format('DROP TRIGGER vecext_source ON %s; DROP TRIGGER IF EXISTS _vecext_source ON %1$s', relation);
+		EXECUTE format('DROP TRIGGER vecext_source ON %s; DROP TRIGGER IF EXISTS "!vecext_source" ON %1$s', relation);
 	END LOOP;
 END $$;
 )sql";
@@ -187,7 +189,7 @@ LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 		OR EXISTS (SELECT FROM jsonb_array_elements(old -> 'columns') a FULL JOIN jsonb_array_elements(new -> 'columns') b
 			ON a -> 'number' = b -> 'number'
 			WHERE old -> 'file' <> new -> 'file' AND a -> 'revision' IS DISTINCT FROM b -> 'revision' OR CASE
-				WHEN a IS NULL THEN (b -> 'has_default')::boolean OR old -> 'generated' ? (b ->> 'name')
+				WHEN a IS NULL THEN (b -> 'has_default')::boolean OR old -> 'generated' ? (b ->> 'number')
 				ELSE (b @> (a - '{revision,has_default}'::text[])) IS NOT TRUE END)
 $$;
 
@@ -203,8 +205,8 @@ DECLARE
 BEGIN
 	SELECT min(format('%I.%I', coalesce(b, a) ->> 'schema', coalesce(b, a) ->> 'name')) FILTER (WHERE qdrant_storage.has_migrated(a, b)),
 		last IS NOT NULL AND bool_or(a - 'file' IS DISTINCT FROM b - 'file'),
-		string_agg(format('%I.%I %s', b ->> 'schema', b ->> 'name', b -> 'generated'), ', ')
-			FILTER (WHERE NOT coalesce(a -> 'generated', '[]') @> (b -> 'generated'))
+		string_agg(format('%I.%I %s', b ->> 'schema', b ->> 'name', jsonb_path_query_array(b, '$.generated.*')), ', ')
+			FILTER (WHERE NOT coalesce(a -> 'generated', '{}') @> (b -> 'generated'))
 	INTO migrated, is_migrating, generated
 	FROM jsonb_array_elements(last -> 'tables') a FULL JOIN jsonb_array_elements(tables) b ON a -> 'origin' = b -> 'origin';
 	DELETE FROM qdrant_storage.followed_tables WHERE to_regclass(format('%I.%I', schema_name, table_name)) IS NULL;

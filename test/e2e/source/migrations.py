@@ -63,15 +63,14 @@ def test_row_filters_and_column_lists_apply(node, app):
             "(id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE s.q PARTITION OF s.t DEFAULT",
             "ALTER TABLE s.t ADD n int DEFAULT 1",
         ),
-        ("(id int PRIMARY KEY, g int GENERATED ALWAYS AS (id) STORED)", "ALTER TABLE s.t ALTER g DROP EXPRESSION"),
         (
-            "(id int PRIMARY KEY)",
-            "ALTER TABLE s.t SET UNLOGGED; INSERT INTO s.t VALUES (2); ALTER TABLE s.t SET LOGGED",
+            "(id int PRIMARY KEY, g int GENERATED ALWAYS AS (id) STORED)",
+            "ALTER TABLE s.t ALTER g DROP EXPRESSION; ALTER TABLE s.t RENAME g TO h",
         ),
         ("(id int PRIMARY KEY, c s.outer DEFAULT '({a})')", "ALTER TYPE s.inner RENAME VALUE 'a' TO 'b'"),
         ("(id int PRIMARY KEY, c s.outer DEFAULT '({a})')", "ALTER TYPE s.outer ADD ATTRIBUTE n int"),
     ],
-    ids=["partitioned default", "dropped expression", "unlogged", "nested label", "attribute"],
+    ids=["partitioned default", "dropped expression", "nested label", "attribute"],
 )
 def test_a_change_without_a_record_is_found(source, node, app, table, migration):
     app("DROP SCHEMA IF EXISTS s CASCADE; CREATE SCHEMA s; GRANT USAGE ON SCHEMA s TO reader")
@@ -83,6 +82,24 @@ def test_a_change_without_a_record_is_found(source, node, app, table, migration)
     Session(node)("CALL qdrant_admin.resync()")
     app(migration)
     require_equal(source, node)
+
+
+def test_a_filter_needs_the_full_identity_of_every_partition(node, app):
+    app("""CREATE TABLE p (id int PRIMARY KEY, a text) PARTITION BY LIST (id); CREATE TABLE q PARTITION OF p DEFAULT;
+        ALTER TABLE p REPLICA IDENTITY FULL; ALTER PUBLICATION search SET (publish_via_partition_root);
+        ALTER PUBLICATION search ADD TABLE p WHERE (id > 10)""")
+    problem_with(node, "ALTER TABLE public.q REPLICA IDENTITY FULL")
+
+
+def test_own_triggers_may_write_local_columns(node, app, sql):
+    sql("""ALTER TABLE posts ADD size int, ADD edits int DEFAULT 0;
+        CREATE OR REPLACE FUNCTION derive() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+            NEW.size := length(NEW.body); UPDATE public.posts SET edits = edits + 1 WHERE id = 100 AND NEW.id < 100; RETURN NEW; END $$;
+        CREATE TRIGGER "10 First" BEFORE UPDATE ON posts FOR EACH ROW EXECUTE FUNCTION derive();
+        ALTER TABLE posts ENABLE ALWAYS TRIGGER "10 First" """)
+    app("UPDATE posts SET body = 'four' WHERE id = 1")
+    catch_up(node)
+    same(sql("SELECT size, edits FROM posts WHERE id IN (1, 100) ORDER BY id"), [(4, 0), (8, 1)])
 
 
 def test_a_reader_never_misses_the_rows_whose_keys_change(source, node, app, sql):
@@ -182,10 +199,8 @@ def test_local_objects_in_the_way_are_named_and_kept(source, node, app, sql):
     app("ALTER TABLE posts DROP views")
     problem_with(node, "view public.popular depends on", "resync()")
     same(sql.one("SELECT count(views) FROM popular"), 100)
-    sql(
-        "DROP VIEW popular; ALTER TABLE posts ADD mine int; UPDATE posts SET mine = 1; CREATE TABLE own AS SELECT 1 AS id"
-    )
-    app("ALTER TABLE posts ADD mine int DEFAULT 2; UPDATE posts SET body = ''")
+    sql("DROP VIEW popular; ALTER TABLE posts ADD mine int DEFAULT 1; CREATE TABLE own AS SELECT 1 AS id")
+    app("ALTER TABLE posts ADD mine int; UPDATE posts SET body = ''")
     problem_with(node, "the column mine", "Rename or drop")
     same(sql.one("SELECT sum(mine) FROM posts"), 100)
     sql("ALTER TABLE posts DROP mine")

@@ -64,7 +64,8 @@ def wrap(data: Any, options: Options) -> Source:
 
 def _table_of(frame: Any) -> Any:
     """A named index becomes a column even if it is a range."""
-    return pyarrow.Table.from_pandas(frame, preserve_index=True if any(frame.index.names) else None)
+    is_named = any(name is not None for name in frame.index.names)
+    return pyarrow.Table.from_pandas(frame, preserve_index=True if is_named else None)
 
 
 def _source(name: str, schema: Any, batches: Iterator[Any], count: int | None, options: Options) -> Source:
@@ -95,8 +96,12 @@ def _named_range(schema: Any) -> dict[str, Any] | None:
 
 def _fits_rows(source: str, index: dict[str, Any], count: int | None) -> bool:
     """Arrow keeps that metadata when it filters or sorts the rows."""
-    fits = len(range(index["start"], index["stop"], index["step"])) == count
-    outcome = "It is wrong if the rows were sorted since" if fits else "It does not fit the rows, so it is left out"
+    fits = count in (None, len(range(index["start"], index["stop"], index["step"])))
+    outcome = (
+        "It is wrong if the rows were sorted or filtered since"
+        if fits
+        else "It does not fit the rows, so it is left out"
+    )
     note(
         f"{source}: the index {index['name']!r} is only a range in pandas' metadata. {outcome}. reset_index() avoids that"
     )
