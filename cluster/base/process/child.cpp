@@ -266,8 +266,7 @@ Child spawn(const ChildSpec &spec)
 	if (pid < 0)
 		throw std::system_error(errno, std::generic_category(), "fork");
 	if (pid == 0)
-		become(spec, arguments.data(), environment.data(), output.write.get(),
-			   report.write.get(), parent);
+		become(spec, arguments.data(), environment.data(), output.write.get(), report.write.get(), parent);
 	report.write = files::Descriptor();
 	await_exec(spec, pid, report.read.get());
 	return {pid, output.read.release()};

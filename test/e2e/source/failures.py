@@ -160,7 +160,8 @@ def test_a_restored_dump_follows_again_or_becomes_ordinary(cluster, source, node
         restore = [Path(os.environ["STAGE_BIN"], "psql"), "-Xq", "-vON_ERROR_STOP=1", f"{node.conninfo} dbname={name}"]
         subprocess.run(restore, input=dump, check=True, stdout=subprocess.DEVNULL)
     other = cluster.single({"postgres.url": f"{node.conninfo} dbname=external"}).start()
-    same((Session(other)("DELETE FROM posts"), other.get("/collections/posts")["status"]), (100, "green"))
+    same(Session(other)("DELETE FROM posts"), 100)
+    attached(other)
     other.stop()
     outside("ALTER DATABASE postgres ALLOW_CONNECTIONS false")
     outside("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = 'postgres'")
