@@ -118,5 +118,14 @@ for limit in 1000000 1000; do
 	at_most "$(stats index_bytes)" $((built * 5 / 2)) "limit $limit: replaced rows leave the file within 2.5 times a new one"
 	as_new "limit $limit: after three models" 4
 done
+# A worker can come at any moment of an update. The file is largest while the rest is flushed.
+for first in 0 2000 2500 4500 5000; do
+	model_table "$(rows_of 1 8000)"
+	built=$(stats index_bytes)
+	for rows in "id <= $first" "id > $first"; do
+		must -c "UPDATE items SET v = v + direction(4) - direction(4) WHERE $rows" "SELECT inverted_merge('items_v')"
+	done
+	at_most "$(stats index_bytes)" $((built * 47 / 20)) "a merge after $first replaced rows: the file stays within 2.35 times"
+done
 is "$(grep -c ERROR "$(server_log main)")" 0 "nothing has failed"
 done_testing

@@ -2,6 +2,8 @@
  * compaction.cpp: compact_segments() of merge.h, with the change of a centre.
  */
 #include <algorithm>
+#include <cmath>
+#include <optional>
 #include <utility>
 
 #include "inverted/write/merge.h"
@@ -152,11 +154,8 @@ private:
 	{
 		constexpr double kUsualShare = 0.9, kLeastShareForCodes = 0.7, kMostGrowth = 2.1;
 		may_grow_for_codes_ = staying_share >= kLeastShareForCodes;
-		if (staying_share >= kUsualShare)
-			return;
-		const PageCounts counts = count_pages(index_);
-		const double allowed = (kMostGrowth * staying_share - 1) * static_cast<double>(counts.segments);
-		most_written_ = std::max(static_cast<int64>(allowed), counts.free + counts.retired);
+		if (staying_share < kUsualShare)
+			most_used_ = std::llround(kMostGrowth * staying_share * static_cast<double>(count_pages(index_).segments));
 	}
 
 	void follow_rows(std::span<const uint8> centre)
@@ -220,9 +219,15 @@ private:
 		}
 	}
 
+	/* The pages are counted now, because flushes have taken some since the survey. Half of the free ones are left to
+	 * the insertions that come meanwhile. */
 	bool is_worth_its_pages(const MetaPage &meta, const SegmentList &inputs, const MergeSize &size) const
 	{
-		return size.written <= most_written_ || (may_grow_for_codes_ && choose_former(inputs, meta).count > 0);
+		if (!most_used_ || (may_grow_for_codes_ && choose_former(inputs, meta).count > 0))
+			return true;
+		const PageCounts counts = count_pages(index_);
+		const int64 allowed = *most_used_ - counts.segments - counts.pending;
+		return static_cast<int64>(size.written) <= std::max(allowed, (counts.free + counts.retired) / 2);
 	}
 
 	bool has_room(const MergeSize &size)
@@ -235,7 +240,7 @@ private:
 
 	Relation index_;
 	MergeRules rules_;
-	uint64 most_written_ = UINT64_MAX; /* pages, by one compaction */
+	std::optional<int64> most_used_; /* pages to which a compaction may extend the file */
 	bool may_grow_for_codes_ = true;
 	bool has_reported_ = false;
 };

@@ -124,13 +124,14 @@ void flush_once(Relation index, const Flush &flush, Flushed *total)
 }
 
 /* If all dense vectors were replaced, the file holds the old segments, the backlog and its new segment at once. With
- * two flushes, the second reuses the pending pages of the first. */
+ * two flushes, the second reuses the pending pages of the first. A worker may have flushed a part already, so the
+ * largest backlog that is flushed whole is about half of the largest of all. */
 bool is_flushed_in_halves(const MetaPage &meta, const Backlog &backlog)
 {
 	uint64 pages = 0;
 	for (const Segment &segment : meta.segments.all())
 		pages += segment.pages;
-	return backlog.is_dense && backlog.pages > std::max(pages / 3, kMostStepPages / 3) && backlog.pages < pages;
+	return backlog.is_dense && backlog.pages > std::max(pages, kMostStepPages) / 6 && backlog.pages < pages;
 }
 
 } /* namespace */
