@@ -31,10 +31,13 @@ FROM pg_current_wal_flush_lsn() AS wal (position) LEFT JOIN pg_replication_slots
 
 /* Whatever can change a row without a record in the stream is in the description. An oid or an xmin also tells of a
  * change that was undone between two polls. A partition's TRUNCATE is not published, so `parts` has their files.
- * `labels` has what the texts of a column's values depend on. */
+ * `labels` has what the texts of a column's values depend on.
+ *
+ * A table that the publication does not name can be unlogged for a while, which gives it a new `storage`. TRUNCATE and
+ * VACUUM FULL keep its TOAST table, so that tells them apart if there is one. */
 constexpr char kDescribePublication[] = R"sql(
 WITH tables AS MATERIALIZED (
-	SELECT c.oid, relnamespace, nspname, relname, relkind, relfilenode, relispartition, relreplident, attnames, rowfilter,
+	SELECT c.oid, relnamespace, nspname, relname, relkind, relfilenode, reltoastrelid, relispartition, relreplident, attnames, rowfilter,
 		format('%I.%I', nspname, relname) AS shown
 	FROM pg_publication_tables JOIN pg_namespace n ON nspname = schemaname JOIN pg_class c ON (relnamespace, relname) = (n.oid, tablename)
 	WHERE pubname = {0}),
@@ -44,6 +47,7 @@ described AS (
 			'query', format('SELECT %s FROM %s%s WHERE %s', list, CASE relkind WHEN 'r' THEN 'ONLY ' END, shown, coalesce(rowfilter, 'true')),
 			'member', ARRAY(SELECT r.oid FROM pg_publication_rel r WHERE (prpubid, prrelid) = (p.oid, t.oid)
 				UNION ALL SELECT s.oid FROM pg_publication_namespace s WHERE (pnpubid, pnnspid) = (p.oid, relnamespace)),
+			'storage', CASE WHEN NOT is_named THEN coalesce(nullif(reltoastrelid, 0), relfilenode) END,
 			'parts', CASE WHEN relkind = 'p' THEN part_files END) AS json,
 		CASE WHEN relispartition AND NOT pubviaroot AND NOT is_named
 				THEN format('%s is a partition. Run ALTER PUBLICATION %I SET (publish_via_partition_root = true) on the source.', shown, pubname)

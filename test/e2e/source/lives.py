@@ -27,6 +27,8 @@ START = f"""
     CREATE TABLE low PARTITION OF parted FOR VALUES FROM (0) TO (20);
     CREATE TABLE high PARTITION OF parted FOR VALUES FROM (20) TO ({ROWS});
     INSERT INTO parted SELECT n, n FROM generate_series(0, {ROWS - 1}) n;
+    DROP SCHEMA IF EXISTS whole CASCADE; CREATE SCHEMA whole; GRANT USAGE ON SCHEMA whole TO reader;
+    CREATE TABLE whole.narrow (id int PRIMARY KEY); CREATE TABLE whole.wide (id int PRIMARY KEY, body text);
     ALTER PUBLICATION search SET (publish_via_partition_root = true); ALTER PUBLICATION search ADD TABLE parted"""
 NUMBERS = "SELECT attname FROM pg_attribute WHERE attrelid = 'posts'::regclass AND attname ~ '^c[0-9]'"
 OTHERS = "SELECT relname FROM pg_class WHERE relname ~ '^t[0-9]+$' AND relkind = 'r'"
@@ -61,6 +63,7 @@ def write(source, draw, stop, turn):
 def migration(app, draw):
     """Several statements commit one by one, so a poll may see each state or none."""
     new, numbers, others = next(NAMES), [name for (name,) in app(NUMBERS)], [name for (name,) in app(OTHERS)]
+    unnamed = draw.choice(("whole.narrow", "whole.wide"))
     choices = [
         [f"ALTER TABLE posts ADD c{new} int"],
         [f"ALTER TABLE posts ADD c{new} int DEFAULT 7", f"ALTER TABLE posts ALTER c{new} DROP DEFAULT"],
@@ -79,6 +82,10 @@ def migration(app, draw):
         ],
         [f"ALTER TYPE felt ADD ATTRIBUTE a{new} int"],
         ["TRUNCATE low"],
+        [f"TRUNCATE {unnamed}", f"INSERT INTO {unnamed} VALUES ({new})"],
+        [
+            f"ALTER TABLE {unnamed} SET UNLOGGED; INSERT INTO {unnamed} VALUES ({new}); ALTER TABLE {unnamed} SET LOGGED"
+        ],
         [
             "ALTER TABLE parted DETACH PARTITION low",
             "UPDATE low SET body = 'away'",
@@ -170,6 +177,7 @@ def test_both_sides_end_equal(source, node, app, sql, seed):
     sql(f"ALTER TABLE posts ADD embedding vector({DIMENSIONS})")
     embed(sql, "posts")
     app(START)
+    source.admin()("ALTER PUBLICATION search ADD TABLES IN SCHEMA whole")
     with ThreadPoolExecutor() as pool, contextlib.ExitStack() as ending:
         ending.callback(stop.set)
         writer = pool.submit(write, source, random.Random(f"{seed} writer"), stop, turn)

@@ -13,6 +13,7 @@ from session import Session
 from tap import same
 
 SEARCH = {"query": [1] * 8, "limit": 10}
+UNLOGGED_LOAD = "ALTER TABLE s.t SET UNLOGGED; INSERT INTO s.t VALUES (2); ALTER TABLE s.t SET LOGGED"
 
 
 def search(node):
@@ -69,8 +70,10 @@ def test_row_filters_and_column_lists_apply(node, app):
         ),
         ("(id int PRIMARY KEY, c s.outer DEFAULT '({a})')", "ALTER TYPE s.inner RENAME VALUE 'a' TO 'b'"),
         ("(id int PRIMARY KEY, c s.outer DEFAULT '({a})')", "ALTER TYPE s.outer ADD ATTRIBUTE n int"),
+        ("(id int PRIMARY KEY)", UNLOGGED_LOAD),
+        ("(id int PRIMARY KEY, a text)", f"TRUNCATE s.t; {UNLOGGED_LOAD}"),
     ],
-    ids=["partitioned default", "dropped expression", "nested label", "attribute"],
+    ids=["partitioned default", "dropped expression", "nested label", "attribute", "unlogged", "unlogged with TOAST"],
 )
 def test_a_change_without_a_record_is_found(source, node, app, table, migration):
     app("DROP SCHEMA IF EXISTS s CASCADE; CREATE SCHEMA s; GRANT USAGE ON SCHEMA s TO reader")
@@ -120,7 +123,10 @@ def test_a_reader_never_misses_the_rows_whose_keys_change(source, node, app, sql
     require_equal(source, node)
 
 
-def test_harmless_changes_need_no_resync(source, node, app):
+@pytest.mark.parametrize("published", ["TABLE posts", "TABLES IN SCHEMA public"])
+def test_harmless_changes_need_no_resync(source, node, app, published):
+    source.admin()(f"ALTER PUBLICATION search SET {published}")
+    catch_up(node)
     before = resyncs(node)
     for statement in (
         "ALTER TABLE posts ADD note text",
