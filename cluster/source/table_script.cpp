@@ -16,23 +16,6 @@ BEGIN
 	RAISE insufficient_privilege USING MESSAGE = format('%s follows a source, so write to the source instead', TG_RELID::regclass);
 END $$;
 
--- A subscription matches columns by name. So until the next poll, a new one of the source would overwrite a local one.
--- The arguments are the source's columns. Naming the others in the trigger would keep users from dropping them.
-CREATE OR REPLACE FUNCTION qdrant_storage.keep_local_columns() RETURNS trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-	test text := (SELECT string_agg(format('ROW(($1).%1$I)::record *<> ROW(($2).%1$I)::record', attname), ' OR ') FROM pg_attribute
-		WHERE attrelid = TG_RELID AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND attname <> ALL (TG_ARGV));
-	differs boolean;
-BEGIN
-	IF test IS NOT NULL THEN
-		EXECUTE 'SELECT ' || test INTO differs USING NEW, OLD;
-	END IF;
-	IF differs THEN
-		RAISE duplicate_column USING MESSAGE = format('the source would overwrite a local column of %s', TG_RELID::regclass);
-	END IF;
-	RETURN NEW;
-END $$;
-
 CREATE OR REPLACE FUNCTION qdrant_storage.source_columns(t jsonb) RETURNS TABLE (number integer, name name, type text)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 	SELECT number, name, coalesce((SELECT format_type(CASE WHEN is_array THEN typarray ELSE y.oid END, modifier) FROM pg_type y
@@ -68,8 +51,9 @@ BEGIN
 	EXECUTE format('CREATE OR REPLACE TRIGGER vecext_source BEFORE INSERT OR DELETE OR TRUNCATE OR UPDATE OF %s ON %I.%I'
 		' EXECUTE FUNCTION qdrant_storage.refuse_source_write()', qdrant_storage.source_list(t, '%1$I'), t ->> 'schema', t ->> 'name');
 	EXECUTE format('CREATE OR REPLACE TRIGGER "!vecext_source" BEFORE UPDATE ON %I.%I FOR EACH ROW WHEN (pg_trigger_depth() = 0)'
-		' EXECUTE FUNCTION qdrant_storage.keep_local_columns(%s); ALTER TABLE %1$I.%2$I ENABLE REPLICA TRIGGER "!vecext_source"',
-		t ->> 'schema', t ->> 'name', qdrant_storage.source_list(t, '%1$L'));
+		' EXECUTE FUNCTION %s(%s); ALTER TABLE %1$I.%2$I ENABLE REPLICA TRIGGER "!vecext_source"', t ->> 'schema', t ->> 'name',
+		(SELECT p.oid::regproc FROM pg_proc p JOIN pg_language l ON l.oid = prolang WHERE (proname, lanname) = ('vecext_guard_columns', 'c')),
+		qdrant_storage.source_list(t, '%1$L'));
 END $$;
 
 CREATE OR REPLACE FUNCTION qdrant_storage.release_source_tables(is_all boolean) RETURNS void
