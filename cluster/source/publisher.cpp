@@ -33,8 +33,9 @@ FROM pg_current_wal_flush_lsn() AS wal (position) LEFT JOIN pg_replication_slots
  * change that was undone between two polls. A partition's TRUNCATE is not published, so `parts` has their files.
  * `labels` has what the texts of a column's values depend on.
  *
- * A table that the publication does not name can be unlogged for a while, which gives it a new `storage`. TRUNCATE and
- * VACUUM FULL keep its TOAST table, so that tells them apart if there is one. */
+ * A table that the publication does not name can leave it for a while. Another schema changes `member`, and SET LOGGED
+ * rewrites the file. TRUNCATE is published, so it must be told from that. It takes consecutive oids for the table's
+ * files, but a rewrite takes two for its row type in between. Other sessions can only make a TRUNCATE look like one. */
 constexpr char kDescribePublication[] = R"sql(
 WITH tables AS MATERIALIZED (
 	SELECT c.oid, relnamespace, nspname, relname, relkind, relfilenode, reltoastrelid, relispartition, relreplident, attnames, rowfilter,
@@ -45,9 +46,11 @@ described AS (
 	SELECT shown, jsonb_build_object('origin', t.oid, 'schema', nspname, 'name', relname, 'file', relfilenode, 'key', key,
 			'filter', rowfilter, 'columns', columns, 'generated', generated,
 			'query', format('SELECT %s FROM %s%s WHERE %s', list, CASE relkind WHEN 'r' THEN 'ONLY ' END, shown, coalesce(rowfilter, 'true')),
-			'member', ARRAY(SELECT r.oid FROM pg_publication_rel r WHERE (prpubid, prrelid) = (p.oid, t.oid)
-				UNION ALL SELECT s.oid FROM pg_publication_namespace s WHERE (pnpubid, pnnspid) = (p.oid, relnamespace)),
-			'storage', CASE WHEN NOT is_named THEN coalesce(nullif(reltoastrelid, 0), relfilenode) END,
+			'member', ARRAY(SELECT r.oid::text FROM pg_publication_rel r WHERE (prpubid, prrelid) = (p.oid, t.oid)
+				UNION ALL SELECT concat_ws(' ', s.oid, d.xmin) FROM pg_publication_namespace s, pg_depend d
+				WHERE (pnpubid, pnnspid, classid, objid, refobjid) = (p.oid, relnamespace, 'pg_class'::regclass, t.oid, relnamespace)),
+			'may_have_gap', NOT is_named AND NOT EXISTS (SELECT FROM pg_class o WHERE o.relfilenode::bigint - t.relfilenode::bigint IN (1, 2)
+				AND o.oid = ANY (t.reltoastrelid || ARRAY(SELECT indexrelid FROM pg_index WHERE indrelid = t.oid))),
 			'parts', CASE WHEN relkind = 'p' THEN part_files END) AS json,
 		CASE WHEN relispartition AND NOT pubviaroot AND NOT is_named
 				THEN format('%s is a partition. Run ALTER PUBLICATION %I SET (publish_via_partition_root = true) on the source.', shown, pubname)

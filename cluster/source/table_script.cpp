@@ -169,7 +169,8 @@ END $$;
 -- column's revision. VACUUM FULL and TRUNCATE change only the file, and SET NOT NULL only the revision.
 CREATE OR REPLACE FUNCTION qdrant_storage.has_migrated(old jsonb, new jsonb) RETURNS boolean
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-	SELECT (old - '{columns,file,generated,query}'::text[]) IS DISTINCT FROM (new - '{columns,file,generated,query}'::text[])
+	SELECT (old - '{columns,file,generated,may_have_gap,query}'::text[]) IS DISTINCT FROM (new - '{columns,file,generated,may_have_gap,query}'::text[])
+		OR old -> 'file' <> new -> 'file' AND (new -> 'may_have_gap')::boolean
 		OR EXISTS (SELECT FROM jsonb_array_elements(old -> 'columns') a FULL JOIN jsonb_array_elements(new -> 'columns') b
 			ON a -> 'number' = b -> 'number'
 			WHERE old -> 'file' <> new -> 'file' AND a -> 'revision' IS DISTINCT FROM b -> 'revision' OR CASE
@@ -188,7 +189,7 @@ DECLARE
 	t jsonb;
 BEGIN
 	SELECT min(format('%I.%I', coalesce(b, a) ->> 'schema', coalesce(b, a) ->> 'name')) FILTER (WHERE qdrant_storage.has_migrated(a, b)),
-		last IS NOT NULL AND bool_or(a - 'file' IS DISTINCT FROM b - 'file'),
+		last IS NOT NULL AND bool_or(a - 'file' - 'may_have_gap' IS DISTINCT FROM b - 'file' - 'may_have_gap'),
 		string_agg(format('%I.%I %s', b ->> 'schema', b ->> 'name', jsonb_path_query_array(b, '$.generated.*')), ', ')
 			FILTER (WHERE NOT coalesce(a -> 'generated', '{}') @> (b -> 'generated'))
 	INTO migrated, is_migrating, generated

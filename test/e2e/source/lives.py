@@ -63,7 +63,8 @@ def write(source, draw, stop, turn):
 def migration(app, draw):
     """Several statements commit one by one, so a poll may see each state or none."""
     new, numbers, others = next(NAMES), [name for (name,) in app(NUMBERS)], [name for (name,) in app(OTHERS)]
-    unnamed = draw.choice(("whole.narrow", "whole.wide"))
+    unnamed = draw.choice(("narrow", "wide"))
+    away, back = draw.choice((("UNLOGGED", "LOGGED"), ("SCHEMA public", "SCHEMA whole")))
     choices = [
         [f"ALTER TABLE posts ADD c{new} int"],
         [f"ALTER TABLE posts ADD c{new} int DEFAULT 7", f"ALTER TABLE posts ALTER c{new} DROP DEFAULT"],
@@ -84,7 +85,7 @@ def migration(app, draw):
         ["TRUNCATE low"],
         [f"TRUNCATE {unnamed}", f"INSERT INTO {unnamed} VALUES ({new})"],
         [
-            f"ALTER TABLE {unnamed} SET UNLOGGED; INSERT INTO {unnamed} VALUES ({new}); ALTER TABLE {unnamed} SET LOGGED"
+            f"ALTER TABLE {unnamed} SET {away}; INSERT INTO {unnamed} VALUES ({new}); ALTER TABLE {unnamed} SET {back}",
         ],
         [
             "ALTER TABLE parted DETACH PARTITION low",
@@ -118,6 +119,7 @@ def migration(app, draw):
 
 def migrate(source, draw):
     app = source.app()
+    app("SET search_path = public, whole, extensions")
     statements = migration(app, draw)
     for statement in statements:
         app(statement)

@@ -72,8 +72,9 @@ def test_row_filters_and_column_lists_apply(node, app):
         ("(id int PRIMARY KEY, c s.outer DEFAULT '({a})')", "ALTER TYPE s.outer ADD ATTRIBUTE n int"),
         ("(id int PRIMARY KEY)", UNLOGGED_LOAD),
         ("(id int PRIMARY KEY, a text)", f"TRUNCATE s.t; {UNLOGGED_LOAD}"),
+        ("(id int PRIMARY KEY)", "ALTER TABLE s.t SET SCHEMA public; DELETE FROM t; ALTER TABLE t SET SCHEMA s"),
     ],
-    ids=["partitioned default", "dropped expression", "nested label", "attribute", "unlogged", "unlogged with TOAST"],
+    ids=["partitioned default", "dropped expression", "nested label", "attribute", "unlogged", "with TOAST", "moved"],
 )
 def test_a_change_without_a_record_is_found(source, node, app, table, migration):
     app("DROP SCHEMA IF EXISTS s CASCADE; CREATE SCHEMA s; GRANT USAGE ON SCHEMA s TO reader")
@@ -123,9 +124,10 @@ def test_a_reader_never_misses_the_rows_whose_keys_change(source, node, app, sql
     require_equal(source, node)
 
 
-@pytest.mark.parametrize("published", ["TABLE posts", "TABLES IN SCHEMA public"])
-def test_harmless_changes_need_no_resync(source, node, app, published):
-    source.admin()(f"ALTER PUBLICATION search SET {published}")
+def test_harmless_changes_need_no_resync(source, node, app):
+    app("DROP SCHEMA IF EXISTS s CASCADE; CREATE SCHEMA s; GRANT USAGE ON SCHEMA s TO reader")
+    app("CREATE TABLE s.staging (id int PRIMARY KEY)")
+    source.admin()("ALTER PUBLICATION search ADD TABLES IN SCHEMA s")
     catch_up(node)
     before = resyncs(node)
     for statement in (
@@ -134,6 +136,9 @@ def test_harmless_changes_need_no_resync(source, node, app, published):
         "ALTER TABLE posts ALTER body SET NOT NULL",
         "CREATE INDEX ON posts (views)",
         "TRUNCATE posts",
+        "TRUNCATE s.staging; INSERT INTO s.staging VALUES (1)",
+        "ALTER TABLE s.staging ADD note text",
+        "TRUNCATE s.staging",
         "INSERT INTO posts (id, body, note) VALUES (1, 'a', 'b')",
     ):
         app(statement)
