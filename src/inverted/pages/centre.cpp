@@ -80,4 +80,18 @@ uint32 centre_pages(const MetaPage &meta)
 		   std::ranges::count_if(meta.former_centre.blocks, is_used);
 }
 
+uint64 rows_with_vectors(const MetaPage &meta)
+{
+	uint64 rows = 0;
+	for (const Segment &segment : meta.segments.all())
+		rows += segment.terms > 0 ? segment.documents - segment.nulls - segment.empties : 0;
+	return rows;
+}
+
+bool is_survey_due(const MetaPage &meta, uint64 appended)
+{
+	constexpr uint64 kFewestNewRows = 256, kRowsPerNewRow = 16;
+	return appended >= meta.surveyed_rows + Max(kFewestNewRows, rows_with_vectors(meta) / kRowsPerNewRow);
+}
+
 } /* namespace vecext::inverted */

@@ -41,4 +41,11 @@ CentrePlace write_centre(postings::PageWriter &writer, uint64 segment, std::span
 /* Of both centres. */
 uint32 centre_pages(const MetaPage &meta);
 
+/* Of the segments, dead ones included. */
+uint64 rows_with_vectors(const MetaPage &meta);
+
+/* Whether so many rows have come since the last survey that the centre may no longer fit. `appended` counts all rows
+ * that were ever pending. */
+bool is_survey_due(const MetaPage &meta, uint64 appended);
+
 } /* namespace vecext::inverted */

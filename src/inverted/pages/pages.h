@@ -149,7 +149,7 @@ struct MetaPage {
 	CentrePlace centre;        /* of dense vectors; the metapages of older versions end before it */
 	CentrePlace former_centre; /* until no code refers to it; the metapages of 0.4.0 end before it */
 	uint64 former_rows;        /* rows ever appended before `centre` replaced it */
-	uint64 surveyed_rows;      /* `merged_rows` when the centre was last compared with the rows */
+	uint64 surveyed_rows;      /* ever appended, when the centre was last compared with the rows */
 
 	ValueKind kind() const { return static_cast<ValueKind>(feature_flags & ~(kTextFeatures | kFormerCentreFeature)); }
 	bool has_former_centre() const { return (feature_flags & kFormerCentreFeature) != 0; }

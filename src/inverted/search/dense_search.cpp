@@ -3,11 +3,14 @@
  */
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "inverted/search/dense_search.h"
 
+#include "inverted/pages/options.h"
 #include "inverted/pages/segment_reader.h"
 #include "inverted/search/retry.h"
+#include "pages/merge_job.h"
 #include "types/dense_distances.h"
 
 namespace vecext::inverted {
@@ -36,6 +39,17 @@ PGFunction dense_operator(ValueKind kind, Metric metric, bool is_negated)
 {
 	return kind == ValueKind::kHalfDense ? dense_operator<uint16_t>(metric, is_negated)
 										 : dense_operator<float>(metric, is_negated);
+}
+
+/* The last rows of a new model may be too few for a flush, and the centre would keep its part of the former one. The
+ * worker may be unable to work, so a backend asks once for the same rows. An explicit limit decides by itself. */
+void ask_for_survey(Relation index, const MetaPage &meta, uint64 appended)
+{
+	static std::pair<Oid, uint64> last_request;
+	const std::pair request(RelationGetRelid(index), appended);
+	if (meta.has_centre() && is_survey_due(meta, appended) && !option_pending_limit(index) &&
+		std::exchange(last_request, request) != request)
+		pages::ask_for_merge(index);
 }
 
 } /* namespace */
@@ -167,6 +181,8 @@ private:
 			pending_places_.push_back(row.place);
 		}
 		pending_status_ = reader.status();
+		if (pending_status_.is_ok())
+			ask_for_survey(owner_->index_, *meta_, reader.rows_appended());
 		return pending_status_.is_ok();
 	}
 

@@ -131,9 +131,10 @@ private:
 	void survey(CompactionGoal goal)
 	{
 		const MetaPage meta = read_meta(index_);
-		const bool keeps_pace = goal == CompactionGoal::kKeepPace;
+		const uint64 appended = meta.merged_rows + read_backlog(index_).rows;
+		const bool keeps_pace = goal == CompactionGoal::kKeepPace, is_due = is_survey_due(meta, appended);
 		if (!is_dense(meta.kind()) || goal == CompactionGoal::kDropDead || !pages::has_room_to_merge() ||
-			(keeps_pace && !is_survey_due(meta) && choose_among(meta.segments, meta, goal).count == 0))
+			(keeps_pace && !is_due && choose_among(meta.segments, meta, goal).count == 0))
 			return;
 		if (!keeps_pace && has_centre_without_rows(index_, meta))
 			replace_centre(index_, {});
@@ -144,8 +145,8 @@ private:
 			if (found.misfits)
 				follow_rows(found.better_centre);
 		});
-		if (is_survey_due(meta))
-			change_meta(index_, [](MetaPage &now) { now.surveyed_rows = now.merged_rows; });
+		if (is_due)
+			change_meta(index_, [&](MetaPage &now) { now.surveyed_rows = appended; });
 	}
 
 	/* Rows that wait for VACUUM would be written again, and the file would keep the room for them for good. New codes

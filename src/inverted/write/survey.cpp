@@ -18,14 +18,6 @@ namespace {
 /* A new centre costs as much as a build. From this misfit on, searches take about a quarter more. */
 constexpr double kMostMisfit = 1.4;
 
-uint64 rows_with_vectors(const MetaPage &meta)
-{
-	uint64 rows = 0;
-	for (const Segment &segment : meta.segments.all())
-		rows += segment.terms > 0 ? segment.documents - segment.nulls - segment.empties : 0;
-	return rows;
-}
-
 ivf::CodeSample draw_sample(Relation index, const MetaPage &meta, Coders coders)
 {
 	const Arena arena = pg::context_arena(CurrentMemoryContext);
@@ -98,12 +90,6 @@ Survey take_survey(Relation index)
 	}
 	table.close();
 	return survey;
-}
-
-bool is_survey_due(const MetaPage &meta)
-{
-	constexpr uint64 kFewestNewRows = 256, kRowsPerNewRow = 16;
-	return meta.merged_rows - meta.surveyed_rows >= std::max(kFewestNewRows, rows_with_vectors(meta) / kRowsPerNewRow);
 }
 
 } /* namespace vecext::inverted */

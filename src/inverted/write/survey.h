@@ -22,7 +22,4 @@ struct Survey {
 /* It does not judge the centre while there is a former one. */
 Survey take_survey(Relation index);
 
-/* Whether so many rows have come since the last survey that the centre may no longer fit. */
-bool is_survey_due(const MetaPage &meta);
-
 } /* namespace vecext::inverted */
