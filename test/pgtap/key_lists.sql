@@ -121,6 +121,14 @@ SELECT keeps_rows_of_in(keys, '^(?!.*= note.doc).*Vector Search') FROM unnest(AR
 	'SELECT doc FROM access WHERE reader = me() GROUP BY doc HAVING doc % 4 = 0',
 	'SELECT doc FROM access WHERE reader = me() EXCEPT SELECT generate_series(0, 3000, 4)',
 	'SELECT doc + 1 FROM access WHERE reader = me()']) keys;
+CREATE TABLE letter AS SELECT id, doc, 'word' || repeat(' more', id % 50) AS body FROM note;
+CREATE INDEX words ON letter USING inverted (body) WITH (share_statistics);
+ANALYZE letter;
+ALTER TABLE letter ENABLE ROW LEVEL SECURITY;
+CREATE POLICY mine ON letter USING (:listed);
+GRANT SELECT ON letter TO pg_monitor;
+SELECT is_right($$SELECT id FROM letter ORDER BY body <#> to_textquery('word', 'words'), id LIMIT 10$$, 2,
+	'Index Cond: [^\n]*doc = letter.doc', 'a text search looks keys up too');
 ALTER POLICY mine ON note USING (:listed);
 SELECT doesnt_match(plan_of(statement, 2), '= note.doc', 'IN stays as it is in ' || statement)
 FROM unnest(ARRAY['SELECT id FROM note ORDER BY id LIMIT 10', 'SELECT id FROM note ORDER BY v <-> q()']) statement;

@@ -36,25 +36,25 @@ struct FromLevel {
 	const FromLevel *outer;
 };
 
-bool orders_a_graph(Node *node)
+bool orders_an_index(Node *node)
 {
 	if (!IsA(node, OpExpr) || castNode(OpExpr, node)->opresulttype != FLOAT8OID)
 		return false;
 	CatCList *uses = SearchSysCacheList1(AMOPOPID, ObjectIdGetDatum(castNode(OpExpr, node)->opno));
 	const bool orders = std::ranges::any_of(std::span(uses->members, uses->n_members), [](const CatCTup *use) {
 		const auto *entry = reinterpret_cast<Form_pg_amop>(GETSTRUCT(&use->tuple));
-		return entry->amoppurpose == AMOP_ORDER && is_hnsw_method(entry->amopmethod);
+		return entry->amoppurpose == AMOP_ORDER && is_searchable_method(entry->amopmethod);
 	});
 	ReleaseSysCacheList(uses);
 	return orders;
 }
 
-bool has_graph(const RangeTblEntry *source)
+bool has_searchable_index(const RangeTblEntry *source)
 {
 	check_stack_depth();
 	ListCell *cell;
 	foreach (cell, source->rtekind == RTE_SUBQUERY ? source->subquery->rtable : NIL)
-		if (const auto *inner = lfirst_node(RangeTblEntry, cell); inner->inFromCl && has_graph(inner))
+		if (const auto *inner = lfirst_node(RangeTblEntry, cell); inner->inFromCl && has_searchable_index(inner))
 			return true;
 	if (source->rtekind != RTE_RELATION)
 		return false;
@@ -62,7 +62,7 @@ bool has_graph(const RangeTblEntry *source)
 	const List *indexes = RelationGetIndexList(table);
 	relation_close(table, NoLock);
 	foreach (cell, indexes)
-		if (is_graph_or_lists(lfirst_oid(cell)))
+		if (is_searchable(lfirst_oid(cell)))
 			return true;
 	return false;
 }
@@ -74,9 +74,9 @@ bool may_be_searched(const Var *column, const FromLevel &own)
 	bool is_limited = false, has_distance = false;
 	for (const FromLevel *level = &own; level != nullptr; level = level->outer) {
 		is_limited |= level->query->sortClause != NIL && has_limit(level->query);
-		has_distance |= has_node(list_make2(level->query->targetList, level->query->jointree), orders_a_graph);
+		has_distance |= has_node(list_make2(level->query->targetList, level->query->jointree), orders_an_index);
 	}
-	return is_limited && has_distance && has_graph(rt_fetch(column->varno, own.query->rtable));
+	return is_limited && has_distance && has_searchable_index(rt_fetch(column->varno, own.query->rtable));
 }
 
 /* ---- IN as EXISTS ---- */

@@ -74,10 +74,10 @@ bool is_hnsw(const IndexOptInfo *index)
 	return reinterpret_cast<void *>(index->amcostestimate) == reinterpret_cast<void *>(hnsw::hnsw_cost_estimate);
 }
 
-bool is_hnsw_method(Oid access_method)
+bool is_searchable_method(Oid access_method)
 {
 	const IndexAmRoutine *routine = GetIndexAmRoutineByAmId(access_method, true);
-	return routine != nullptr && routine->ambuild == hnsw::hnsw_build;
+	return routine != nullptr && (routine->ambuild == hnsw::hnsw_build || routine->ambuild == inverted::inverted_build);
 }
 
 bool is_hnsw_index(Oid index)
@@ -85,14 +85,10 @@ bool is_hnsw_index(Oid index)
 	return build_function_of(index) == hnsw::hnsw_build;
 }
 
-bool is_graph_or_lists(Oid index)
+bool is_searchable(Oid index)
 {
 	const ambuild_function build = build_function_of(index);
-	Oid family = InvalidOid, type = InvalidOid;
-	return build == hnsw::hnsw_build ||
-		   (build == inverted::inverted_build &&
-			get_opclass_opfamily_and_input_type(get_index_column_opclass(index, 1), &family, &type) &&
-			inverted::is_dense(inverted::opclass_traits(family, type).kind));
+	return build == hnsw::hnsw_build || build == inverted::inverted_build;
 }
 
 bool is_exact_inverted(const IndexOptInfo *index)

@@ -34,11 +34,11 @@ struct SearchGoal {
 bool has_tight_bound(const SearchGoal &goal);
 
 bool is_hnsw(const IndexOptInfo *index);
-bool is_hnsw_method(Oid access_method);
+bool is_searchable_method(Oid access_method);
 /* False for an index that does not exist, like those that some extensions only imagine. */
 bool is_hnsw_index(Oid index);
-/* The same for an hnsw index or an inverted index of dense vectors. */
-bool is_graph_or_lists(Oid index);
+/* The same for an hnsw index or an inverted index. */
+bool is_searchable(Oid index);
 /* The kinds of inverted indexes. */
 bool is_exact_inverted(const IndexOptInfo *index);
 bool is_max_sim(const IndexOptInfo *index);
