@@ -235,6 +235,13 @@ struct BitmapReader {
 		release(part);
 	}
 
+	/* It is never 0, because the estimate may be wrong. */
+	double rejected_share(PlanState *plan) const
+	{
+		constexpr double kLeast = 0.05;
+		return std::max(1 - search.bitmap.lists->size_of(plan, search.query.estimates.rows).members, kLeast);
+	}
+
 	/* A union needs all of its parts, and an intersection any. A further part must spare as much as it costs. */
 	std::optional<Part> combine(std::span<PlanState *> plans, bool is_union, double most)
 	{
@@ -242,7 +249,7 @@ struct BitmapReader {
 		constexpr size_t kMostLists = 16; /* each is merged with all earlier ones */
 		std::optional<Part> all;
 		for (PlanState *plan : plans) {
-			const double worth = all ? kRowsPerRecheck * all->count : HUGE_VAL;
+			const double worth = all && !is_union ? kRowsPerRecheck * all->count * rejected_share(plan) : HUGE_VAL;
 			const double budget = !all ? most : is_union ? most - all->count : std::min(2 * most, worth);
 			std::optional<Part> part = read(plan, budget);
 			has_left_out |= !part;
