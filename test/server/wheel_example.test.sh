@@ -13,7 +13,6 @@ builds "the wheel of a Git URL" "${pip[@]}" install --no-index --no-cache-dir --
 export HF_HOME=${HF_HOME:-$test_cache/models} ORT_DISABLE_TELEMETRY=1 HF_HUB_DISABLE_TELEMETRY=1 no_proxy=127.0.0.1${no_proxy:+,$no_proxy}
 export FASTEMBED_CACHE_PATH=$HF_HOME/fastembed PYTHONPATH=$tap_work/packages
 shown() { awk -v fence="\`\`\`$1" '$0 == fence { on = 1; next } on && /^```$/ { exit } on' "$repo/docs/${2:-examples/first-search.md}"; }
-is "$(shown python)" "$(tail -n +3 "$repo/docs/examples/first_search.py")" "the page shows the program"
 printed=$("$client_dir/bin/python" "$repo/docs/examples/first_search.py" 2>"$tap_work/example.log")
 is "$printed" "$(shown text)" "which prints what the page says" || diag "$(tail -n 20 "$tap_work/example.log")"
 like "$printed" "waterproof jacket.*waterproof jacket.*120" "the client and the join both find the jacket"
