@@ -3,14 +3,15 @@
  */
 #include <algorithm>
 #include <cmath>
-#include <utility>
 
 #include "inverted/search/dense_search.h"
 
 #include "inverted/pages/options.h"
 #include "inverted/pages/segment_reader.h"
 #include "inverted/search/retry.h"
+#include "pages/locks.h"
 #include "pages/merge_job.h"
+#include "pages/merge_room.h"
 #include "types/dense_distances.h"
 
 namespace vecext::inverted {
@@ -41,14 +42,12 @@ PGFunction dense_operator(ValueKind kind, Metric metric, bool is_negated)
 										 : dense_operator<float>(metric, is_negated);
 }
 
-/* The last rows of a new model may be too few for a flush, and the centre would keep its part of the former one. The
- * worker may be unable to work, so a backend asks once for the same rows. An explicit limit decides by itself. */
+/* The last rows of a new model may be too few for a flush, and the centre would keep its part of the former one. An
+ * explicit limit decides by itself. A worker that cannot take the survey would be called by every search. */
 void ask_for_survey(Relation index, const MetaPage &meta, uint64 appended)
 {
-	static std::pair<Oid, uint64> last_request;
-	const std::pair request(RelationGetRelid(index), appended);
 	if (meta.has_centre() && is_survey_due(meta, appended) && !option_pending_limit(index) &&
-		std::exchange(last_request, request) != request)
+		pages::has_room_to_merge() && !pages::vacuum_goes_on(index))
 		pages::ask_for_merge(index);
 }
 
