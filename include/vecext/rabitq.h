@@ -23,7 +23,7 @@
  * while replacing one slot changes only bits * words separate 8-byte words,
  * which generic WAL logs as that many small fragments. (FastScan's 4-bit
  * interleaving scans a little faster but scatters one slot over one byte in 16:
- * about seven times the WAL per edge; see docs/architecture.md.)
+ * about seven times the WAL per edge; see src/hnsw/README.md.)
  *
  * Bit i of word w is dimension 64 w + i.
  */

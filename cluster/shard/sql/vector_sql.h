@@ -81,7 +81,7 @@ bool suits_lists(const model::VectorParams &params, const model::HnswConfig &hns
 std::optional<std::string> scan_index_sql(const VectorColumn &vector);
 
 /* What CREATE INDEX ... ON table takes; none where m is 0 or no index can hold the
- * column. docs/server/storage.md has the table. */
+ * column. docs/reference/storage.md has the table. */
 std::optional<std::string> index_sql(const VectorColumn &vector,
 									 const std::optional<model::QuantizationConfig> &quantization);
 
