@@ -4,14 +4,9 @@
 # In the long run the seeds begin at SEED.
 . "$(dirname "$0")/../harness/tap.sh"
 . "$(dirname "$0")/../harness/clients.sh"
+. "$harness/embeddings.sh"
 
 export PYTHONDONTWRITEBYTECODE=1 OPENBLAS_NUM_THREADS=1
-
-# Embeds Debian's package descriptions with all-MiniLM-L6-v2, which comes from Hugging Face.
-embed_texts() {
-	PYTHONPATH=$repo HF_HOME=${HF_HOME:-$test_cache/models} HF_HUB_DISABLE_TELEMETRY=1 ORT_DISABLE_TELEMETRY=1 "$client_dir/bin/python" \
-		"$repo/bench/dense/texts.py" --rows 12000 --query-rows 1 --seed 1 --base base.fbin --queries queries.fbin
-}
 
 # Version 0.3.0 fails each of these: 5 by zero vectors, 50 by queries unlike the rows, 88 by ordered inserts and by
 # an often updated row, and 242 by outliers. 514 drifts by inner product. A change to what lives draw needs new seeds
@@ -28,11 +23,7 @@ seeds+=" inverted:5003"
 if in_long_run "fresh lives, with large tables, real embeddings and targets of recall"; then
 	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)
 	for seed in $(seq "${SEED:-1}" $((${SEED:-1} + $(scaled 2) - 1))); do seeds+=" hnsw:$seed inverted:$seed"; done
-	if [ -z "${LIVES_EMBEDDINGS:-}" ]; then
-		python_client inference || skip_all "onnxruntime: $missing"
-		cached embeddings "$(declare -f embed_texts)" embed_texts || skip_all "embeddings: $missing"
-		export LIVES_EMBEDDINGS=$cached_dir/base.fbin
-	fi
+	require_embeddings
 fi
 read -ra lives <<<"${LIVES:-$seeds}"
 

@@ -41,7 +41,7 @@ class Client:
     def __init__(self, node, seed, names=("impatient", "impatient_alias")):
         self.node, self.draw, self.names, self.queries = node, random.Random(seed), names, ["", "?timeout=1"]
         self.possible, self.history, self.abandoned = {}, [], 0
-        self.patience = self.draw.choice([0.05, 0.15, 0.4])
+        self.patience, self.failures = self.draw.choice([0.05, 0.15, 0.4]), (408, 500, 503)
 
     def run(self, calm):
         """It moves to new points after each success, so that no later update hides a fault."""
@@ -94,7 +94,7 @@ class Client:
         }[kind]
         path = f"/collections/{self.draw.choice(self.names)}/points{route}{self.draw.choice(self.queries)}"
         answer = self.node.request(method, path, body, seconds=seconds)
-        assert answer.status in (200, 408, 500, 503), answer
+        assert answer.status in (200, *self.failures), answer
         return answer.status == 200
 
     def check(self):

@@ -368,6 +368,7 @@ class Cluster:
     """Owns processes, ports and files until its `with` block ends. `settings` apply to every peer."""
 
     in_use: ClassVar[list["Cluster"]] = []
+    cannot_cut = cannot_fill = "only a sandbox can"
 
     def __init__(self, settings=None, tls=False, parent="/var/tmp"):
         os.umask(0o022)

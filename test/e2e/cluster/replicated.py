@@ -160,6 +160,20 @@ class Replicated:
             tap.same(peer.psql(f"SELECT * FROM hnsw_check('{index}')"), "", f"findings in {index} on {peer}")
 
 
+class Unreplicated(Replicated):
+    """The same on a single node, which has no etcd. It has every role."""
+
+    def look_up(self):
+        self.number = self.peers[0].psql(f"SELECT number FROM qdrant_storage.collections WHERE name = '{self.name}'")
+
+    def placements(self, avoid=None):
+        shards = self.peers[0].psql(f"SELECT shard FROM qdrant_storage.shards WHERE collection = {self.number}")
+        return {shard: {"replicas": {str(self.peers[0].id): "Active"}} for shard in shards.split()}
+
+    def roles(self, shard=0):
+        return self.peers * 3
+
+
 class Crowd(Replicated):
     """So many shards that the cluster gives a peer up once they have lost it."""
 

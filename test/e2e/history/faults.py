@@ -57,14 +57,14 @@ class Nemesis:
 
     STEPS = (*FAULTS, "sleep", "evicted", "heal", "active")
 
-    def __init__(self, cluster, collections):
-        self._cluster, self._collections = cluster, collections
+    def __init__(self, cluster, collections, peers=None):
+        self._cluster, self._collections, self._peers = cluster, collections, peers or cluster.peers
         self._roles, self._remedies = {}, []
 
     def run(self, line):
         roles = self._roles = dict(zip(ROLES, self._cast(), strict=True))
         print(f"# script: {line}  # {time.strftime('%T', time.gmtime())}, roles: {list(roles.values())}", flush=True)
-        peers = roles | {peer.name: peer for peer in self._cluster.peers}
+        peers = roles | {peer.name: peer for peer in self._peers}
         for name, *arguments in map(str.split, line.split(";")):
             assert name in self.STEPS, f"unknown step {name!r}"
             if name not in impossible_faults(self._cluster):
@@ -85,7 +85,7 @@ class Nemesis:
     def heal(self):
         while self._remedies:
             self._remedies.pop()()
-        for peer in self._cluster.peers:
+        for peer in self._peers:
             peer.wait_ready("/livez")  # fails if the peer has ended by itself
 
     def active(self):

@@ -7,6 +7,7 @@
 import contextlib
 import http.client
 import itertools
+import os
 import random
 import threading
 import traceback
@@ -15,7 +16,10 @@ from collections import Counter
 from ledger import ABSENT, Ledger
 from protocols import Failed, Grpc, Rest
 
-DIMENSIONS, TENANTS, BATCH = 32, 5, 10
+from bench.dense.matrices import read_matrix
+
+EMBEDDINGS = read_matrix(os.environ["LIVES_EMBEDDINGS"])
+DIMENSIONS, TENANTS, BATCH = EMBEDDINGS.shape[1], 5, 10
 POINTS_PER_WRITER = 1000
 LANDMARKS = range(1_000_000, 1_000_500)
 TIMEOUTS = (1, 2, 10)  # seconds; only the last outlasts a silent peer
@@ -23,8 +27,8 @@ SCRATCH = "/collections/scratch"
 
 
 def vector_of(value):
-    """Small integers, which survive the way through float32."""
-    return list(random.Random(value).randbytes(DIMENSIONS))
+    """A real embedding in whole numbers, which survive the way through float32. The first one keeps equal texts apart."""
+    return [value % 251, *(EMBEDDINGS[value % len(EMBEDDINGS), 1:] * 4096).astype(int).tolist()]
 
 
 def point_of(number, value):

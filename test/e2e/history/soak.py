@@ -1,30 +1,43 @@
-# soak.py: three peers serve the same collections for hours, with a fault every 20 seconds. See README.md.
+# soak.py: three peers or a node serve the same collections for hours, with a fault every 20 seconds. See README.md.
 
+import contextlib
 import itertools
 import math
 import os
 import random
 import shutil
 import statistics
+import sys
 import time
 from collections import Counter, defaultdict
+from pathlib import Path
 
+TESTS = Path(__file__).resolve().parents[2]
+sys.path[1:1] = [str(TESTS.parent), str(TESTS / "e2e/snapshots"), str(TESTS / "e2e/source")]
+
+import guests
 import ledger
 import sandbox
 import tap
 import usage
-from faults import FAULTS, Nemesis, impossible_faults
-from mixed_load import DIMENSIONS, MixedLoad
+from faults import FAULTS, PROCESS_FAULTS, Nemesis, impossible_faults
+from followed import FollowedSource
+from managed import Source
+from mixed_load import DIMENSIONS, LANDMARKS, MixedLoad, vector_of
+from models import Service
 from moves import Operator
-from peers import REPO, wait_until
+from peers import SMALL_NODE, Cluster, wait_until
 from protocols import Failed
-from replicated import SHORT_JOURNAL, Replicated
+from replicated import SHORT_JOURNAL, Replicated, Unreplicated
+from session import Session
 
 SECONDS = int(os.environ["SOAK_SECONDS"])
 SEED = int(os.environ.get("SEED", "1"))
-EVIDENCE = REPO / "build/check/cluster_soak/logs"
+EVIDENCE = Path(os.environ["SOAK_LOGS"])
+DEFAULTS = dict.fromkeys(key for key in SMALL_NODE if key.startswith("postgres."))
 FAULT_PERIOD, LONGEST_FAULT, LONGEST_STRETCH, MOVE_PAUSE = 20, 10, 600, 30  # seconds
 FATAL_FAULTS = ("kill", "stop", "kill-postgres", "kill-etcd", "fill-disk")  # they can end a process
+NODE_FAULTS = [fault for fault in PROCESS_FAULTS if "etcd" not in fault]
 WARM_UP = 600  # seconds until pools and caches have their sizes
 SHORTEST = 2 * WARM_UP  # seconds that give each median of check_flat ten samples
 GROWTH = 1.2
@@ -33,15 +46,31 @@ GROWTH = 1.2
 class Gauges:
     """Samples of one peer's resources."""
 
-    def __init__(self, peer):
-        self._peer, self._samples = peer, defaultdict(list)
+    def __init__(self, peer, table):
+        self._peer, self._table, self._samples = peer, table, defaultdict(list)
+
+    def search_microseconds(self, sql):
+        """The CPU of the backend. The first searches fill its caches."""
+        column = sql.one(
+            f"SELECT attname FROM pg_attribute WHERE (attrelid, atttypid) = ('{self._table}'::regclass, 'vector'::regtype)"
+        )
+        clock, times = Path(f"/proc/{sql.connection.info.backend_pid}/schedstat"), []
+        for landmark in LANDMARKS[:30]:
+            sql(f"SELECT id FROM {self._table} ORDER BY \"{column}\" <-> '{vector_of(landmark)}' LIMIT 10")
+            times.append(int(clock.read_text().split()[0]) / 1000)
+        return (times[-1] - times[9]) / 20
 
     def sample(self):
-        parts = usage.parts(self._peer)
+        """The lives have tables of random sizes, so their database does not count."""
+        sql, parts = Session(self._peer), usage.parts(self._peer)
+        lives = {pid for (pid,) in sql("SELECT pid FROM pg_stat_activity WHERE datname = %s", guests.LIVES_DATABASE)}
+        parts["PostgreSQL"] = set(parts["PostgreSQL"]) - lives
         now = {f"memory of {part} (MB)": usage.private_mb(pids) for part, pids in parts.items()}
         now["threads of vecextd"] = usage.threads(parts["vecextd"])
         now["open files of vecextd"] = usage.open_files(self._peer.process.pid)
         now["storage (MB)"] = usage.disk_mb(self._peer.storage)
+        now["storage (MB)"] -= sql.one("SELECT pg_database_size(%s)", guests.LIVES_DATABASE) / usage.MB
+        now["CPU of a search (microseconds)"] = self.search_microseconds(sql)
         for name, value in now.items():
             self._samples[name].append(value)
 
@@ -62,30 +91,39 @@ class Gauges:
 
 
 class Soak:
-    """A restart would hide a leak. So the faults never end a process of the first peer, the elder."""
+    """A restart would hide a leak. So no fault ends a process of the first peer, the elder, after the warm-up."""
 
-    def __init__(self, cluster):
-        self.cluster, self.peers, self.elder = cluster, cluster.peers, cluster.peers[0]
+    def __init__(self, cluster, peers, more_guests=()):
+        self.cluster, self.peers, self.elder, self.is_node = cluster, peers, peers[0], len(peers) == 1
+        collection = Unreplicated if self.is_node else Replicated
         vectors = {"vectors": {"v": {"size": DIMENSIONS, "distance": "Euclid"}}}
         self.collections = [
-            Replicated(self.peers, "triple", **vectors),
-            Replicated(self.peers, "pairs", shard_number=3, replication_factor=2, **vectors),
-            Replicated(self.peers, "short", write_consistency_factor=2, **SHORT_JOURNAL, **vectors),
-            Replicated(self.peers, "moving", shard_number=2, replication_factor=2, **vectors),
+            collection(self.peers, "triple", **vectors),
+            collection(self.peers, "pairs", shard_number=3, replication_factor=2, **vectors),
+            collection(self.peers, "short", write_consistency_factor=2, **SHORT_JOURNAL, **vectors),
+            collection(self.peers, "moving", shard_number=2, replication_factor=2, **vectors),
         ]
-        self.load, self.gauges = MixedLoad(self.peers, self.collections, SEED), Gauges(self.elder)
-        self.nemesis, self.script = Nemesis(cluster, self.collections), self.draw_faults()
+        table = self.collections[0].table()
+        self.load, self.gauges = MixedLoad(self.peers, self.collections, SEED), Gauges(self.elder, table)
+        self.guests = [
+            *(guest(peers, SEED) for guest in (guests.Statements, guests.Lives, guests.ImpatientWriters)),
+            guests.OldSnapshots(peers, SEED, table),
+            guests.Backups(peers, SEED, self.collections, cluster.single(name="spare")),
+            *more_guests,
+        ]
+        self.nemesis, self.script = Nemesis(cluster, self.collections, peers), self.draw_faults()
         self.operator, self.totals = None, Counter()
 
     def draw_faults(self):
-        numbers, possible = (
-            random.Random(SEED),
-            [each for each in FAULTS if each not in impossible_faults(self.cluster)],
+        numbers = random.Random(SEED)
+        possible = (
+            NODE_FAULTS if self.is_node else [each for each in FAULTS if each not in impossible_faults(self.cluster)]
         )
         while True:
             for fault in numbers.sample(possible, len(possible)):
-                victim = numbers.choice(self.peers[1:] if fault in FATAL_FAULTS else self.peers)
-                yield f"{fault} {victim}; sleep {numbers.uniform(1, LONGEST_FAULT):.1f}; heal"
+                may_end_elder = self.is_node and self.totals["faults"] * FAULT_PERIOD < SECONDS / 5
+                if victims := self.peers[fault in FATAL_FAULTS and not may_end_elder :]:
+                    yield f"{fault} {numbers.choice(victims)}; sleep {numbers.uniform(1, LONGEST_FAULT):.1f}; heal"
 
     def run(self):
         self.load.fill()
@@ -95,7 +133,7 @@ class Soak:
                 self.cluster.print_logs()
                 return
         print(f"# in all: {dict(self.totals)}")
-        name = f"the memory, threads, files and storage of {self.elder} stay flat"
+        name = f"the memory, threads, files, storage and search time of {self.elder} stay flat"
         if SECONDS >= SHORTEST:
             tap.case(name, self.gauges.check_flat)
         else:
@@ -107,31 +145,38 @@ class Soak:
         def case(name, function, *arguments):
             return tap.case(f"stretch {number}: {name}", function, *arguments)
 
-        self.operator = Operator(self.collections[-1], f"{SEED} {number}", MOVE_PAUSE)
+        self.operator = None if self.is_node else Operator(self.collections[-1], f"{SEED} {number}", MOVE_PAUSE)
         recovered = case("the peers outlast the faults", self.suffer, seconds) and case(
             "all replicas end active and equal", self.converge
         )
         if recovered:
             case("no acknowledged write is lost", self.check_points)
             case("hnsw_check finds nothing", self.check_indexes)
+            for guest in self.guests:
+                case(guest.promise, guest.check)
         case("searches find their points", self.check_searches)
         case("faults explain all errors", self.check_errors)
-        self.totals.update(self.load.counts, moves=self.operator.done.total())
+        self.totals.update(self.load.counts, moves=self.operator.done.total() if self.operator else 0)
+        self.totals.update({type(guest).__name__: guest.rounds for guest in self.guests})
         print(f"# {dict(self.load.counts)}\n# {self.elder}: {self.gauges.latest()}", flush=True)
         self.save_logs()
         return recovered
 
     def suffer(self, seconds):
         deadline = time.monotonic() + seconds
-        with self.load, self.operator:
+        with contextlib.ExitStack() as running:
+            for part in filter(None, (self.load, self.operator, *self.guests)):
+                running.enter_context(part)
             while (began := time.monotonic()) < deadline:
                 self.nemesis.run(next(self.script))
                 self.totals["faults"] += 1
                 time.sleep(max(0, began + FAULT_PERIOD - time.monotonic()))
+                self.elder.wait_ready()
                 self.gauges.sample()
 
     def converge(self):
-        self.operator.finish()
+        if self.operator:
+            self.operator.finish()
         for collection in self.collections:
             collection.wait_until_equal()
 
@@ -157,7 +202,7 @@ class Soak:
         assert missed < 0.02 * searches, f"{missed} of {searches} searches missed the point with their vector"
 
     def check_errors(self):
-        surprises = self.load.surprises + self.operator.surprises
+        surprises = self.load.surprises + (self.operator.surprises if self.operator else [])
         assert not surprises, f"{len(surprises)} unexpected answers; the first:\n{''.join(surprises[:3])}"
 
     def save_logs(self):
@@ -166,15 +211,25 @@ class Soak:
             shutil.copy(peer.log_file, EVIDENCE / f"{peer}.log")
 
 
-def main():
-    with sandbox.SandboxCluster(sandbox.enter(), {"cluster.resharding_enabled": True}) as cluster:
-        shutil.rmtree(EVIDENCE, ignore_errors=True)
-        EVIDENCE.mkdir(parents=True)
-        tap.case("the ledger accepts late updates and rejects lost ones", ledger.check_examples)
+def soak_peers():
+    with sandbox.SandboxCluster(sandbox.enter(), DEFAULTS | {"cluster.resharding_enabled": True}) as cluster:
         for fault, reason in impossible_faults(cluster).items():
             tap.skip(f"the fault {fault}", reason)
-        cluster.start(3)
-        Soak(cluster).run()
+        Soak(cluster, cluster.start(3)).run()
+
+
+def soak_node():
+    with Cluster(DEFAULTS) as cluster, Source(cluster) as source:
+        service = Service()
+        peers = [cluster.single(source.settings() | service.settings()).start()]
+        Soak(cluster, peers, [FollowedSource(peers, SEED, source, service)]).run()
+
+
+def main():
+    shutil.rmtree(EVIDENCE, ignore_errors=True)
+    EVIDENCE.mkdir(parents=True)
+    (soak_node if os.environ["SOAK_PEERS"] == "1" else soak_peers)()
+    tap.case("the ledger accepts late updates and rejects lost ones", ledger.check_examples)
     tap.finish()
 
 

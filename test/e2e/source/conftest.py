@@ -1,14 +1,9 @@
 """The suite search_replica. All cases share one source and one node, and each has new tables."""
 
 import pytest
-from managed import QUICK, Source
+from managed import POSTS, QUICK, Source
 from models import Service
 from session import Session
-
-POSTS = """
-    CREATE TABLE posts (id int PRIMARY KEY, body text, views int, v vector(8));
-    INSERT INTO posts SELECT n, 'text ' || n, n, array_fill(n, '{8}') FROM generate_series(1, 100) n;
-    CREATE PUBLICATION search FOR TABLE posts"""
 
 
 @pytest.fixture(scope="session")

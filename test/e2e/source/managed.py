@@ -22,6 +22,10 @@ ROLES = """
     ALTER DEFAULT PRIVILEGES FOR ROLE app GRANT SELECT ON TABLES TO reader"""
 COLUMNS = """SELECT array_agg(quote_ident(attname) ORDER BY attname) FROM pg_attribute
     WHERE attrelid = %s::regclass AND attnum > 0 AND NOT attisdropped AND attgenerated = '' AND attname !~ '^embedding'"""
+POSTS = """
+    CREATE TABLE posts (id int PRIMARY KEY, body text, views int, v vector(8));
+    INSERT INTO posts SELECT n, 'text ' || n, n, array_fill(n, '{8}') FROM generate_series(1, 100) n;
+    CREATE PUBLICATION search FOR TABLE posts"""
 QUICK = {"source.poll_interval_ms": 50, "postgres.settings.wal_retrieve_retry_interval": "200ms"}
 
 
