@@ -17,6 +17,7 @@ STYLE = "\n".join(
         ".behind { stroke-dasharray: 5 4; stroke-width: 1.6 }",
         *(f".c{i} {{ stroke: {light}; fill: {light} }}" for i, (light, _) in enumerate(COLOURS)),
         ".line { fill: none }",
+        "text.name { stroke: none; font-weight: bold }",
         "@media (prefers-color-scheme: dark) {",
         "text { fill: #d1d7e0 }",
         ".ground { fill: #151b23 }",
