@@ -27,6 +27,7 @@ like "$(curl -sL "$(sed -n 's/^Open the dashboard: //p' <<<"$output")")" 'dashbo
 line=$(sed -n 's/^ *\(psql -h .* demo\)$/\1/p' <<<"$output")
 is "$($line -XAtc "SELECT count(*) > 3500 FROM catalog_docs")" t "the printed psql line works"
 ok "and is printed before the sidecar is built" grep -qF "$line" <<<"${output%%== 5 of 6*}"
+like "$(sed -n '/^SELECT/,/;$/p' "$repo/docs/README.md" | $line -XAt)" 'round\|round to nearest integer' "the manual's first example works"
 like "$(sh -c "$(sed -n 's/^ *\(psql -h .* demo -c .*\)$/\1/p' <<<"$output")")" '\(3 rows\)' "the printed query of the collection works"
 
 # What README invites the reader to make, and what may hang on the quickstart's own.
