@@ -40,6 +40,8 @@ SAME_TABLE = {
     "title.csv": "Our prices\n" + CLEAN,
     "padded title.csv": "Our prices;;;;\n;;;;\n" + SEMICOLONS,
     "details.csv": "Exported,2024-05-01\nBy,Ann\n\n" + CLEAN,
+    "title with a comma.csv": "Prices, in euros, for shops, 2nd quarter\n\n" + CLEAN,
+    "long comment.csv": "# made by a tool, for shops, by hand, do not edit, or else\n" + CLEAN,
     "comment.csv": "# made by a tool, version 2\n" + CLEAN,
     "spaces.csv": CLEAN.replace("id,zip,", "id , zip ,").replace('123,"', '123, "').replace(",1.5,", ", 1.5 ,"),
     "last separator.csv": CLEAN.replace("day\n", "day,\n").replace("15\n", "15,\n").replace("25,\n", "25,,\n"),
@@ -61,6 +63,7 @@ REFUSED = {
     "no key.csv": (CLEAN + ",1,a,2,\n", "line 5, column 'id'", "needs a value"),
     "negative.csv": (CLEAN + "-1,1,a,2,\n", "line 5", "negative"),
     "no header.csv": ("1,a\n2,b\n", "line 1", "'1' does not look like a name", "header_line"),
+    "double spaced.csv": ("name,2023\r\r\na,1\r\r\nb,NA\r\r\nc,2\r\r\n", "line 1", "'2023'", "header_line"),
     "two headers.csv": ("group,,other,\na,b,c,d\n1,2,3,4\n", "line 1", "header_line"),
     "same names.csv": ("a,b,a\n1,2,3\n", "columns 1 and 3", "'a'"),
     "two separators.csv": ("a,b;c\nd,e;f\n", "',' and ';'", "separator"),
@@ -167,13 +170,16 @@ def test_random_numbers_keep_their_digits(db, saved):
 
 def test_a_random_tsv_is_read_whole_or_asks_for_its_quoting(db, saved):
     draw, outcomes = random.Random(1), set()
-    for turn in range(30):
-        quoting, width = draw.random() < 0.5, draw.choice((2, 3))
-        texts = ("a", "b c", '"start', 'end"', *(("x\n\ty", "p\nq") * quoting))
+    for turn in range(90):
+        quoting, width = draw.random() < 0.5, draw.choice((1, 2, 3))
+        tab, name = draw.choice((("\t", "drawn.tsv"), ("|", "drawn.csv"))[:width])
+        texts = ("a", "b c", '"start', 'end"', *((f"x\n{tab}y", "p\nq") * quoting))
+        if width > 1 and draw.random() < 0.5:
+            texts = ("a,b", '"so" c,d', *texts[4:])
         wanted = [tuple(draw.choice(texts) for _ in range(width)) for _ in range(3)]
         cells = [['"' + text.replace('"', '""') + '"' if quoting else text for text in row] for row in wanted]
-        lines = ["\t".join("abc"[:width]), *map("\t".join, cells), "z\t" * width]
-        path, options = saved("\n".join(lines), "drawn.tsv"), {"table": "drawn", "if_exists": "replace"}
+        lines = [tab.join("abc"[:width]), *map(tab.join, cells), f"z{tab}" * width]
+        path, options = saved("\n".join(lines), name), {"table": "drawn", "if_exists": "replace"}
         try:
             db.load(path, **options)
             outcomes.add("read")
@@ -198,6 +204,27 @@ def test_an_append_changes_no_number(db, saved):
     has(refused(db.load, saved("i\n00123\n"), types={"i": "text"}, **append), "cannot make it text")
     db.load(saved("i,f\n0,0.1\n-10,NA\n,1e-3\n"), **append)
     same(rows(db, "SELECT i, f FROM numbers ORDER BY id"), [(1, 0.5), (0, 0.1), (-10, None), (None, 0.001)])
+
+
+def test_an_append_moves_a_sequence_only_forwards(db, saved):
+    rows(db, "CREATE TABLE counted (id serial PRIMARY KEY, x text); ALTER SEQUENCE counted_id_seq RESTART 1000")
+    for text in ("id,x\n5,a\n", "x\nb\n", "id,x\n2000,c\n", "x\nd\n"):
+        db.load(saved(text), table="counted", if_exists="append")
+    same(rows(db, "SELECT id FROM counted ORDER BY x"), [(5,), (1000,), (2000,), (2001,)])
+    has(refused(db.load, saved("x\ne\n"), table="counted", if_exists="append", types={"y": "text"}), "no column 'y'")
+
+
+def test_bytes_become_their_text(db):
+    same(loaded(db, pyarrow.table({"b": ["café".encode()]}), types={"b": "text"})[1], [(1, "café")])
+    has(refused(loaded, db, pyarrow.table({"b": [b"a", b"\xff"]}), types={"b": "text"}), "row 2, column 'b'", "utf-8")
+
+
+def test_a_guessed_vector_gets_a_note(db, saved, capsys):
+    times = [1700000000.5, 1700000001.5, 1700000002.5]
+    path = saved(json.dumps({"times": times, "embedding": times}), "t.jsonl")
+    loaded(db, path)
+    same(["'times'" in line for line in capsys.readouterr().err.splitlines() if "7 digits" in line], [True])
+    same(loaded(db, path, types={"times": "jsonb"})[1][0][1], times)
 
 
 def test_concurrent_loads_of_one_table_take_turns(db, saved):

@@ -1,5 +1,6 @@
 """Data frames of pandas and Polars. wheel_guide.test.sh installs them."""
 
+import datetime
 import io
 
 import numpy
@@ -40,6 +41,19 @@ def test_an_index_that_pandas_keeps_as_a_range_stays_too(db, tmp_path, capsys):
     has(capsys.readouterr().err, "'id'", "left out")
     months = pandas.DataFrame({"month": pandas.period_range("2024-01", periods=2, freq="M")})
     has(refused(db.load, months, table="none"), "'month'", "astype(str)")
+
+
+def test_the_objects_of_a_column_keep_their_own_types(db):
+    frame = pandas.DataFrame({"about": [{"a": 1}, None, {"b": "x"}, {"a": numpy.array([2.5])}]})
+    for how in ("replace", "append"):
+        db.load(frame, table="objects", if_exists=how)
+    stored = [text for (text,) in rows(db, "SELECT about::jsonb::text FROM objects ORDER BY id")]
+    same(columns(db, "objects"), "id bigint, about jsonb")
+    same(stored, ['{"a": 1}', None, '{"b": "x"}', '{"a": [2.5]}'] * 2)
+    same(frame["about"][0], {"a": 1}, "the caller's frame")
+    noon = datetime.datetime(2024, 1, 2, 12, tzinfo=datetime.UTC)
+    for first in (noon.date(), noon.replace(tzinfo=None)):
+        has(refused(db.load, pandas.DataFrame({"at": [first, noon]}), table="none"), "'at'", "mixes")
 
 
 def test_vectors_survive_the_csv_of_pandas(db, saved):

@@ -27,7 +27,6 @@ class TableColumn(NamedTuple):
     name: str
     type: str
     dimensions: int
-    is_identity: bool
 
 
 class Embedded(NamedTuple):
@@ -126,7 +125,7 @@ def describe(session: Session, name: str) -> Table | None:
     oid = oid_of(name)
     columns = run(
         session,
-        """SELECT attname, format_type(atttypid, NULL), atttypmod, attidentity <> '' FROM pg_attribute
+        """SELECT attname, format_type(atttypid, NULL), atttypmod FROM pg_attribute
         WHERE attrelid = {} AND attnum > 0 AND NOT attisdropped ORDER BY attnum""",
         oid,
     )

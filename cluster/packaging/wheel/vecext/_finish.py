@@ -88,7 +88,7 @@ def _report_refused(session: Session, table: str) -> None:
     for count, key, reason in run(session, first, is_row_of(table)):
         note(
             f"the model has refused {count:,} of the rows, such as the one with the key {', '.join(key)}: {reason}. "
-            "They have no vector, and qdrant_admin.refused_embeddings lists them"
+            "They get no new vector, and qdrant_admin.refused_embeddings lists them"
         )
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from ._errors import InputError
 from ._files.source import Source, find
+from ._files.survey import has_vector_name
 from ._files.values import MAX_DIMENSIONS
 from ._progress import note
 from ._request import Request
@@ -34,6 +35,11 @@ def layout_of(source: Source, request: Request) -> Layout:
         if column.type == "vector" and not 0 < column.dimensions <= MAX_DIMENSIONS:
             found = f"has {column.dimensions} dimensions, but a vector needs 1 to {MAX_DIMENSIONS}"
             raise InputError(f"{source.name}: the column {column.name!r} {found}")
+        if column.type == "vector" and not has_vector_name(column.name) and not request.options.is_chosen(column.name):
+            note(
+                f"{source.name}: the column {column.name!r} becomes a vector, which keeps 7 digits of each number. "
+                "To keep all, make it jsonb in the option `types`"
+            )
     embed = _texts(source, request.embed)
     if embed and (taken := types.keys() & {EMBEDDING, f"{EMBEDDING}_stamp"}):
         raise InputError(

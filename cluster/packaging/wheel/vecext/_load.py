@@ -157,6 +157,8 @@ def _append(session: Session, table: Table, request: Request) -> int:
                 f"the column {name!r} has type {table.columns[name].type}, and an append cannot make it {kind}"
             )
     source = _files.open_source(request.data, dataclasses.replace(request.options, table_types=types))
+    for name in request.options.types:
+        _layout.column_of(source, name)
     columns = [each if request.options.is_chosen(each.name) else values.unchanging(each) for each in source.columns]
     source = dataclasses.replace(source, columns=columns)
     names = []
@@ -173,11 +175,13 @@ def _append(session: Session, table: Table, request: Request) -> int:
 
 
 def _advance_numbering(session: Session, table: Table) -> None:
-    if table.key and table.columns[table.key].is_identity:
-        advance = """SELECT setval(s, highest) FROM pg_get_serial_sequence({}, {}) s, (SELECT max({}) FROM {}) t (highest)
-            WHERE highest > coalesce(pg_sequence_last_value(s), 0)"""
-        target = relation(table.name)
-        run(session, advance, target.as_string(), table.key, sql.Identifier(table.key), target)
+    if not table.key or _READ_AS.get(table.columns[table.key].type) != "bigint":
+        return
+    target = relation(table.name)
+    find_sequence = "SELECT s FROM pg_get_serial_sequence({}, {}) s WHERE s IS NOT NULL"
+    advance = "SELECT setval({}, highest) FROM {} s, (SELECT max({}) FROM {}) t (highest) WHERE highest >= s.last_value"
+    for (sequence,) in run(session, find_sequence, target.as_string(), table.key):
+        run(session, advance, sequence, sql.SQL(sequence), sql.Identifier(table.key), target)
 
 
 def _require_same_embedding(table: Table, request: Request) -> None:

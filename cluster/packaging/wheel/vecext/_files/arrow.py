@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import datetime
 import itertools
 import re
 from collections.abc import Iterator
@@ -55,17 +56,32 @@ def wrap(data: Any, options: Options) -> Source:
     if not hasattr(data, "__arrow_c_stream__") and not hasattr(data, "to_records"):
         raise TypeError(f"load() takes a path, a data frame, an Arrow table or a NumPy matrix, not {name}")
     try:
-        reader = pyarrow.RecordBatchReader.from_stream(_table_of(data) if hasattr(data, "to_records") else data)
+        if hasattr(data, "to_records"):
+            data, documents = _table_of(data)
+            options = dataclasses.replace(options, types={**dict.fromkeys(documents, "jsonb"), **options.types})
+        reader = pyarrow.RecordBatchReader.from_stream(data)
     except (ValueError, OverflowError, pyarrow.ArrowException) as error:
         raise InputError(f"cannot read {name}: {'. '.join(map(str, error.args))}") from None
     batches = (batch.slice(first, _BATCH_ROWS) for batch in reader for first in range(0, len(batch), _BATCH_ROWS))
     return _source(name, reader.schema, batches, len(data) if hasattr(data, "__len__") else None, options)
 
 
-def _table_of(frame: Any) -> Any:
-    """A named index becomes a column even if it is a range."""
-    is_named = any(name is not None for name in frame.index.names)
-    return pyarrow.Table.from_pandas(frame, preserve_index=True if is_named else None)
+def _table_of(frame: Any) -> tuple[Any, list[str]]:
+    """A frame of pandas as a table, and the columns that hold JSON texts there.
+
+    Arrow gives all objects of a column one type, which would add keys to dictionaries and cut times.
+    """
+    frame, documents = frame.copy(deep=False), []
+    for name, column in [each for each in frame.items() if each[1].dtype == object]:
+        present = column.dropna()
+        times = (each for each in present if isinstance(each, datetime.date))
+        if len({(isinstance(each, datetime.datetime), bool(getattr(each, "tzinfo", None))) for each in times}) > 1:
+            raise ValueError(f"the column {name!r} mixes dates, times with a zone and times without one")
+        if any(isinstance(each, dict) for each in present):
+            frame[name] = column.map(values.as_json, na_action="ignore")
+            documents.append(str(name))
+    is_named = any(name is not None for name in frame.index.names)  # it becomes a column even if it is a range
+    return pyarrow.Table.from_pandas(frame, preserve_index=True if is_named else None), documents
 
 
 def _source(name: str, schema: Any, batches: Iterator[Any], count: int | None, options: Options) -> Source:

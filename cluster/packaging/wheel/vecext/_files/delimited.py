@@ -19,6 +19,7 @@ from .survey import Survey, is_name
 from .text_file import TextFile
 
 _SEPARATORS = (",", ";", "\t", "|")
+_OFTEN_UNQUOTED = ("\t", "|")
 _SAMPLE_RECORDS = 100
 _MAX_VALUE_CHARACTERS = 1 << 27  # bounds what a quote without an end can take
 _EXCEL_HINT = re.compile(r'"?sep=(.)"?\s*')
@@ -31,8 +32,11 @@ def read(path: Path, options: Options, usual: str | None) -> Source:
     """`usual` is the separator that the format implies. It wins unless another fits better."""
     csv.field_size_limit(max(csv.field_size_limit(), _MAX_VALUE_CHARACTERS))
     file = TextFile(path, options.encoding)
-    parser = _Parser(file, options.separator or _separator(file, usual, options.header_line or 1))
-    parser.settle_quoting(options.quoting)
+    separator = options.separator or _separator(file, usual, options)
+    quoting, *others = _possible_quotings(separator, options)
+    parser = _Parser(file, separator, quoting=quoting)
+    if others:
+        parser.guess_quoting()
     line, header = _header(parser, options.header_line)
     surveys = [Survey(name, parser.separator) for name in column_names(file.name, header)]
     count = 0
@@ -51,27 +55,27 @@ def read(path: Path, options: Options, usual: str | None) -> Source:
     return Source(file.name, "line", columns, count, rows)
 
 
+def _possible_quotings(separator: str, options: Options) -> list[bool]:
+    """Many programs write tabs and bars without quoting, so a value can begin with a quotation."""
+    if options.quoting is not None:
+        return [options.quoting]
+    return [True, False] if separator in _OFTEN_UNQUOTED else [True]
+
+
 class _Parser:
-    def __init__(self, file: TextFile, separator: str) -> None:
+    def __init__(self, file: TextFile, separator: str, *, quoting: bool) -> None:
         if len(separator) != 1 or separator in '"\r\n':
             raise InputError(f"the separator must be one character, and no quote or line end: {separator!r}")
         self.file = file
         self.separator = separator
-        self._quote: str | None = '"'
+        self._quote = '"' if quoting else None
 
-    def settle_quoting(self, quoting: bool | None) -> None:
-        """Many programs write TSV without quoting, so a value can begin with a quotation."""
-        if quoting is False:
-            self._quote = None
-        elif quoting is None and self.separator == "\t":
-            self._guess_quoting()
-
-    def _guess_quoting(self) -> None:
+    def guess_quoting(self) -> None:
         """Two stray quotes can pair, and would swallow the rows between them."""
         following, unclear = 1, None
         try:
             for line, cells in self.records():
-                unclear = unclear or (line if _may_be_rows(cells) else None)
+                unclear = unclear or (line if _may_be_rows(cells, self.separator) else None)
                 following = line + 1 + sum(cell.count("\n") for cell in cells)
         except InputError:
             note(f"{self.file.name}: the quote in line {following} quotes no value, so all quotes are read as text")
@@ -112,11 +116,11 @@ class _Parser:
         return records
 
 
-def _may_be_rows(cells: list[str]) -> bool:
-    """Whether each line of a TSV record has enough tabs to be a row of its own."""
-    if not any("\n" in cell and "\t" in cell for cell in cells):
+def _may_be_rows(cells: list[str], separator: str) -> bool:
+    """Whether each line of a record has enough separators to be a row of its own."""
+    if not any("\n" in cell and (separator in cell or len(cells) == 1) for cell in cells):
         return False
-    return all(line.count("\t") >= len(cells) - 1 for line in "\t".join(cells).split("\n") if line.strip())
+    return all(line.count(separator) >= len(cells) - 1 for line in separator.join(cells).split("\n") if line.strip())
 
 
 def _tidy(cell: str) -> str:
@@ -130,21 +134,27 @@ def _usual_width(sample: list[Record]) -> tuple[int, int]:
     return Counter(wide).most_common(1)[0] if 2 * len(wide) > len(widths) else (1, len(widths))
 
 
+def _is_punctuation(separator: str, line: str) -> bool:
+    return line.count(separator) == line.count(separator + " ")
+
+
 def _is_prose(file: TextFile, separator: str) -> bool:
     """Whether it is only punctuation below the header of one column, which would otherwise pass for a title."""
     first, *others = [line.strip() for line in itertools.islice(file.lines(), _SAMPLE_RECORDS)] or [""]
-    is_spaced = all(line.count(separator) == line.count(separator + " ") for line in others)
+    is_spaced = all(_is_punctuation(separator, line) for line in others)
     return bool(first) and separator not in first and any(others[:1]) and is_spaced
 
 
-def _separator(file: TextFile, usual: str | None, first_line: int) -> str:
+def _separator(file: TextFile, usual: str | None, options: Options) -> str:
     if hint := _EXCEL_HINT.fullmatch(next(file.lines(), "")):
         return hint[1]
     fits = {}
     for separator in _SEPARATORS:
-        width, count = _usual_width(_Parser(file, separator).sample(first_line))
-        if width > 1 and not _is_prose(file, separator):
-            fits[separator] = count
+        parsers = (_Parser(file, separator, quoting=each) for each in _possible_quotings(separator, options))
+        readings = (_usual_width(parser.sample(options.header_line or 1)) for parser in parsers)
+        counts = [count for width, count in readings if width > 1]
+        if counts and not _is_prose(file, separator):
+            fits[separator] = max(counts)
     best = [separator for separator, count in fits.items() if count == max(fits.values())]
     if usual and (usual in best or usual not in fits and "," not in best and ";" not in best):
         return usual
@@ -164,10 +174,14 @@ def _header(parser: _Parser, line: int | None) -> Record:
     if line is not None:
         return first if line else (0, [""] * len(first[1]))
     sample = parser.sample()
+    if _has_title(parser, sample):
+        sample = [(number, [" ".join(cells)] if number == first[0] else cells) for number, cells in sample]
     header = first if _is_prose(parser.file, parser.separator) else _first_full_row(sample) or first
     above = [cells for number, cells in sample if number < header[0]]
     # Details of an export are set off by an empty row. Without one, they could be the header or data.
-    adjacent = itertools.takewhile(any, reversed(above))
+    filled = {number for number, cells in sample if any(cells)}
+    is_double_spaced = not any(number + 1 in filled for number in filled)
+    adjacent = above if is_double_spaced else itertools.takewhile(any, reversed(above))
     if any(sum(map(bool, cells)) > 1 and not re.match("#.", cells[0]) for cells in adjacent):
         header, above = first, []
     if value := next((cell for cell in header[1] if not is_name(cell)), None):
@@ -177,6 +191,15 @@ def _header(parser: _Parser, line: int | None) -> Record:
     elif _lacks_names(header, sample):
         raise fault(name, f"line {header[0]}", None, f"a column with values has no name. {_NAME_THE_HEADER}")
     return header
+
+
+def _has_title(parser: _Parser, sample: list[Record]) -> bool:
+    """Whether the first row is set off from the second, and has the separator only as punctuation, unlike that one."""
+    numbers = [number for number, cells in sample if any(cells)][:2]
+    lines = list(itertools.islice(parser.file.lines(), max(numbers, default=0)))
+    if [_is_punctuation(parser.separator, lines[number - 1]) for number in numbers] != [True, False]:
+        return False
+    return lines[numbers[0] - 1].startswith("#") or numbers[1] > numbers[0] + 1
 
 
 def _first_full_row(sample: list[Record]) -> Record | None:

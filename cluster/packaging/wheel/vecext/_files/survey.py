@@ -55,9 +55,13 @@ _UNCLEAR = {
 }
 
 
+def has_vector_name(name: str) -> bool:
+    return bool(_VECTOR_NAME.fullmatch(name))
+
+
 def is_vector(name: str, length: int, *, has_fractions: bool) -> bool:
     """Whether a list of numbers is a vector, and not a list of ids or a place."""
-    return length > 0 and (bool(_VECTOR_NAME.fullmatch(name)) or (has_fractions and length >= _MIN_DIMENSIONS))
+    return length > 0 and (has_vector_name(name) or (has_fractions and length >= _MIN_DIMENSIONS))
 
 
 def is_name(cell: str) -> bool:

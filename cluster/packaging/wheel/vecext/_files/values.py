@@ -60,6 +60,7 @@ def unchanging(given: Column) -> Column:
 
 
 def text(value: Any) -> str:
+    value = value.decode() if isinstance(value, bytes) else value
     result = (
         value if isinstance(value, str) else as_json(value) if isinstance(value, (dict, list, bool)) else str(value)
     )
@@ -84,6 +85,7 @@ def parse_json(printed: str) -> Any:
 
 def as_json(value: Any) -> str:
     """Unlike json.dumps(), it keeps the digits of a Decimal, and writes NaN as null."""
+    value = value.tolist() if hasattr(value, "tolist") else value  # NumPy's arrays and numbers
     if isinstance(value, dict):
         return "{" + ", ".join(f"{as_json(str(key))}: {as_json(each)}" for key, each in value.items()) + "}"
     if isinstance(value, (list, tuple)):
