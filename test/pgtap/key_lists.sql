@@ -315,6 +315,7 @@ SELECT is_right(joined(clauses), 1, '^(?!.*= ANY).*Vector Search', clauses) FROM
 	'JOIN team USING (doc)',
 	'JOIN team USING (doc) WHERE reader = me() AND reader > (random() - 2)::int',
 	'LEFT JOIN access a ON a.doc = note.doc AND reader = 200',
+	'LEFT JOIN LATERAL (SELECT coalesce(nullif(reader, 0), note.id % 3) r FROM team WHERE team.doc = note.doc) s ON true WHERE r = 1',
 	'WHERE NOT EXISTS (SELECT FROM team WHERE team.doc = note.doc AND reader = me())']) clauses;
 SELECT is_right(format('SELECT id FROM unnest(ARRAY[1, 0, 2, 7, 3]) r, LATERAL (%s) s', joined('JOIN team USING (doc) WHERE reader = r')),
 	1, '= ANY', 'rescans of a join, with short and long lists');

@@ -50,12 +50,13 @@ Node *all_conditions(const RelOptInfo *rel)
 	return reinterpret_cast<Node *>(make_ands_explicit(extract_actual_clauses(rel->baserestrictinfo, false)));
 }
 
+/* A LATERAL subquery can leave another table's columns among the conditions. */
 bool has_repeatable_scan(const PlannerInfo *root, const RelOptInfo *rel)
 {
 	const RangeTblEntry *table = planner_rt_fetch(rel->relid, root);
 	return table->rtekind == RTE_RELATION && table->relkind == RELKIND_RELATION && !table->inh &&
-		   table->tablesample == nullptr && !is_missed_by_joins(root, rel) && !contain_subplans(all_conditions(rel)) &&
-		   !contain_volatile_functions(all_conditions(rel));
+		   table->tablesample == nullptr && bms_is_empty(rel->lateral_relids) && !is_missed_by_joins(root, rel) &&
+		   !contain_subplans(all_conditions(rel)) && !contain_volatile_functions(all_conditions(rel));
 }
 
 /* A bound on a distance has one, and an index may answer that approximately. */

@@ -66,6 +66,14 @@ ROWS = "SELECT id, grp, {d} AS d FROM items WHERE ({filter})"
 SORTED = ROWS + " ORDER BY d {direction}"
 WINDOW = "FROM items WHERE ({filter}) WINDOW w AS (ORDER BY {d} {direction})"
 JOINED = "SELECT id, grp, {d} AS d FROM items JOIN groups USING (grp) WHERE ({filter}) AND region < 3"
+# PostgreSQL turns these into inner joins, and leaves a placeholder in the conditions of groups.
+OUTER_JOINED = [
+    f"SELECT id, grp, {{d}} AS d FROM items LEFT JOIN {groups} WHERE ({{filter}}) AND area < 2"
+    for groups in (
+        "LATERAL (SELECT coalesce(nullif(region, 0), id % 4) area FROM groups g WHERE g.grp = items.grp) s ON true",
+        "(SELECT grp, coalesce(nullif(region, 0), 3) area FROM groups) s USING (grp)",
+    )
+]
 
 ALL_IN_ORDER = [
     SORTED,
@@ -123,6 +131,7 @@ NEAREST = [
     ROWS + " AND {within} ORDER BY d {direction} {limit}",
     JOINED + " ORDER BY d {direction} {limit}",
     JOINED + " AND region = 1 ORDER BY d {direction} {limit}",
+    *(joined + " ORDER BY d {direction} {limit}" for joined in OUTER_JOINED),
     JOINED + " AND (id / 24 + region) % 2 < 1 ORDER BY d {direction} {limit}",
     JOINED + " AND (id / 24 + region) % 8 < 1 ORDER BY d {direction} {limit}",
     JOINED + " AND (id + region) % 40 < 1 ORDER BY d {direction}, id {limit}",
