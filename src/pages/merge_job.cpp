@@ -7,7 +7,10 @@ extern "C" {
 #include "access/relation.h"
 #include "access/xlog.h"
 #include "storage/lmgr.h"
+#include "utils/timestamp.h"
 }
+
+#include <utility>
 
 #include "pages/dead_share.h"
 #include "pages/locks.h"
@@ -66,6 +69,14 @@ void ask_for_merge(Relation index, uint32 pause_milliseconds)
 	if (!RecoveryInProgress() && !RelationUsesLocalBuffers(index))
 		workers::request_after_pause({workers::JobKind::kMerge, MyDatabaseId, RelationGetRelid(index)},
 									 pause_milliseconds);
+}
+
+void remind_of_merge(Relation index)
+{
+	static int64 asked_at[127];
+	const int64 now = GetCurrentTimestamp() / USECS_PER_SEC;
+	if (std::exchange(asked_at[RelationGetRelid(index) % lengthof(asked_at)], now) != now)
+		ask_for_merge(index);
 }
 
 } /* namespace vecext::pages */

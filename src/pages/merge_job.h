@@ -23,4 +23,7 @@ bool is_ours_alone(Relation index);
  * that long. */
 void ask_for_merge(Relation index, uint32 pause_milliseconds = 0);
 
+/* For searches. A backend asks once a second at most, because the worker may be unable to do anything. */
+void remind_of_merge(Relation index);
+
 } /* namespace vecext::pages */

@@ -47,6 +47,18 @@ must "INSERT INTO items $(rows_of 2 5000 601)"
 eventually "inverted_pending_rows('items_v') < 2000"
 ok "a worker replaces the centre without VACUUM" eventually "excess(2) <= 2"
 
+# No worker can open the index during this transaction.
+workers() { grep -c 'starting background worker process "vecext merge' "$(server_log main)"; }
+log_level() { must -c "ALTER SYSTEM SET log_min_messages = $1" "SELECT pg_reload_conf()"; }
+model_table "$(rows_of 1 600)" "v vector_l2_ops" 2000
+must "ALTER INDEX items_v RESET (pending_limit)"
+log_level debug1
+began=$SECONDS
+must "TRUNCATE items; INSERT INTO items $(rows_of 1 1500); SET enable_seqscan = off;
+	SELECT (SELECT i.id FROM items i ORDER BY i.v <-> q.v LIMIT 1), pg_sleep(0.02) FROM items q LIMIT 150"
+at_most "$(workers)" $((3 * (SECONDS - began) + 5)) "searches call a worker only now and then"
+log_level warning
+
 must "CREATE FUNCTION own(v vector) RETURNS vector IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN v; END'"
 model_table "$(rows_of 1 2000)" "(own(v)::vector(128)) vector_l2_ops"
 must "$(change_to 2)"

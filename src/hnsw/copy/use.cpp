@@ -72,13 +72,10 @@ bool is_copy_due(CopyEntry &entry, uint64 rows, uint64 records)
  * centre is unfinished, and a cancelled VACUUM leaves no job for that. Indexes may share a place. */
 void ask_for_overdue_work(Relation index, const MetaPage &meta, uint64 pending)
 {
-	static uint32 asked_at[127];
 	if (meta.recentre.next_block == 0 && (options_of(index).pending_limit != kPendingLimitAuto ||
 										  std::cmp_less(pending, option_pending_limit(index, true))))
 		return;
-	if (const uint32 now = now_in_seconds();
-		std::exchange(asked_at[RelationGetRelid(index) % lengthof(asked_at)], now) != now)
-		pages::ask_for_merge(index);
+	pages::remind_of_merge(index);
 }
 
 /* A session of a pool may never come back to the index whose copy was dropped. */

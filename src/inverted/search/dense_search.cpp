@@ -9,9 +9,7 @@
 #include "inverted/pages/options.h"
 #include "inverted/pages/segment_reader.h"
 #include "inverted/search/retry.h"
-#include "pages/locks.h"
 #include "pages/merge_job.h"
-#include "pages/merge_room.h"
 #include "types/dense_distances.h"
 
 namespace vecext::inverted {
@@ -43,12 +41,11 @@ PGFunction dense_operator(ValueKind kind, Metric metric, bool is_negated)
 }
 
 /* The last rows of a new model may be too few for a flush, and the centre would keep its part of the former one. An
- * explicit limit decides by itself. A worker that cannot take the survey would be called by every search. */
+ * explicit limit decides by itself. */
 void ask_for_survey(Relation index, const MetaPage &meta, uint64 appended)
 {
-	if (meta.has_centre() && is_survey_due(meta, appended) && !option_pending_limit(index) &&
-		pages::has_room_to_merge() && !pages::vacuum_goes_on(index))
-		pages::ask_for_merge(index);
+	if (meta.has_centre() && is_survey_due(meta, appended) && !option_pending_limit(index))
+		pages::remind_of_merge(index);
 }
 
 } /* namespace */
