@@ -5,6 +5,7 @@
  * columns_ is held only around local statements. If it were held while a peer is awaited, two
  * peers that forward updates to each other while both adopt a new column would deadlock.
  */
+#include "base/scheduling/lanes.h"
 #include "collection/collection.h"
 #include "collection/limits/strict_mode.h"
 #include "collection/limits/text_limits.h"
@@ -240,12 +241,13 @@ std::vector<shard::UpdateOutcome> Collection::update_tables(const State &state, 
 	const postgres::RoomClaim room(state.stored.number, growth_of(operation));
 	const StatePtr now = this->state(); /* a recovery may have changed the ring */
 	const auto parts = now->shards.layout().split(std::move(operation));
+	const model::Deadline watched{until, scheduling::Worker::watch_client()};
 	ShardCalls<shard::UpdateOutcome> calls;
 	for (const auto &part : parts) {
 		if (now.get() != &state)
 			check_prepared(now->schema, state.schema.columns(), part.operation);
 		const auto table = now->shards.find_local(part.shard);
-		calls.add_work([table, &now, &part, until] { return table->update(now->schema, part.operation, until); },
+		calls.add_work([table, &now, &part, watched] { return table->update(now->schema, part.operation, watched); },
 					   tracing::begin_shard(part.shard));
 	}
 	return calls.results();

@@ -91,8 +91,16 @@ bool UpdateOrder::Place::may_be_overtaken(Time sent_after) const
 void UpdateOrder::Place::await_turn(const model::UpdateParams &params) const
 {
 	const tracing::Wait wait("earlier updates");
+	const Time soon = std::chrono::steady_clock::now() + std::chrono::milliseconds(100);
 	std::unique_lock lock(order_.mutex_);
-	if (!entry_->has_turn.wait_until(lock, params.begin_until(), [this] { return entry_->predecessors == 0; }))
+	const auto has_turn_by = [&](Time end) {
+		return entry_->has_turn.wait_until(lock, end, [this] { return entry_->predecessors == 0; });
+	};
+	if (has_turn_by(std::min(soon, params.begin_until())))
+		return;
+	/* A client that has left during a long wait may have written through a view, which has no place here. */
+	if (!has_turn_by(params.begin_until()) ||
+		model::Deadline(Time::max(), scheduling::Worker::watch_client()).is_over())
 		throw model::update_timed_out(params);
 }
 

@@ -61,8 +61,9 @@ public:
 	ReadAnswer read(const ShardSchema &schema, const ReadRequest &request, model::Deadline deadline);
 
 	/* On a single node. The operation gets a number and is committed, unless earlier ones or a lock last beyond
-	 * `begin_until`. If its outcome stays unknown, it cannot take effect after the next one. Vectors are as_stored(). */
-	UpdateOutcome update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until);
+	 * `until`. If its outcome stays unknown, it cannot take effect after the next one. Vectors are as_stored().
+	 * Once its client has gone, it is not repeated, because that client may have written through the view since. */
+	UpdateOutcome update(const ShardSchema &schema, const model::UpdateOperation &operation, model::Deadline until);
 
 	/* Before a write outside the shard's turn: no update whose outcome is unknown can take effect afterwards. False if
 	 * such an update holds its locks beyond `until`. */

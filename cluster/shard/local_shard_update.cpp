@@ -24,11 +24,13 @@ namespace vecext::shard {
 
 /* An application's transaction may hold a row for long. Updates of other points go on between the attempts. Those
  * wait for an update by filter anyway. So its attempts keep their locks ever longer, or steady writers would starve it. */
-UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation, Time begin_until)
+UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation,
+								 model::Deadline until)
 {
+	const Time begin_until = until.time;
 	const Columns columns = schema.columns();
 	const UpdateRequest request{{}, columns, operation};
-	const LeaderCall call{.deadline = begin_until};
+	const LeaderCall call{.deadline = until};
 	UpdateOutcome outcome;
 	constexpr std::chrono::milliseconds kFirstPatience{400}, kMostPatience{3200};
 	std::chrono::milliseconds next_patience{0};
@@ -40,7 +42,7 @@ UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateO
 		CommitQueue::Member own(queue_, request, call);
 		while (!own.outcome.operation && own.await_turn(begin_until)) {
 			const std::unique_lock lock(writing_, begin_until);
-			if (!lock)
+			if (!lock || (own.has_failed_in_group && until.is_over()))
 				break;
 			const auto group =
 				own.gather([&](const CommitQueue::Member &next) { return next.request.known == columns; });
@@ -53,7 +55,7 @@ UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateO
 		}
 		outcome = own.outcome;
 	};
-	return postgres::retry_on_lock(begin_until, attempt) ? outcome : UpdateOutcome();
+	return postgres::retry_on_lock(until, attempt) ? outcome : UpdateOutcome();
 }
 
 void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group, std::chrono::milliseconds patience)
@@ -88,6 +90,8 @@ void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group, std
 				throw;
 			if (is_in_doubt_) /* the numbers are spent, so update() begins again */
 				return;
+			if (std::ranges::any_of(group, [](const auto *member) { return member->call.deadline.is_over(); }))
+				throw postgres::StallWatch::timeout();
 			record_under_locks(schema, group, changes, patience);
 		}
 	} catch (const postgres::Unwanted &) {

@@ -285,6 +285,26 @@ def test_a_client_may_close_its_half_of_the_connection(single):
             same(connection.getresponse().status, 200)
 
 
+def test_an_abandoned_update_never_overwrites_a_later_write_through_the_view(single):
+    """It waits for a row's lock, or behind another update that does."""
+    draw = random.Random(FIRST_SEED)
+    with psycopg.connect(single.conninfo, autocommit=True) as later, psycopg.connect(single.conninfo) as holder:
+        for turn in range(6):
+            ids = [next(IDS) for _ in range(8)]
+            same(upsert(single, ids, {}).status, 200)
+            holder.execute(f"UPDATE qdrant.impatient SET payload = payload WHERE id = {ids[0]}")
+            for abandoned in [ids] if turn % 2 else [ids[:2], ids[1:]]:
+                with contextlib.closing(single.connect()) as connection:
+                    connection.request("PUT", f"{PATH}/points", json.dumps(points(abandoned, {"by": "api"})))
+                    time.sleep(0.2 + draw.random() / 5)
+            later.execute(f"INSERT INTO qdrant.impatient (id, payload) SELECT unnest(ARRAY{ids[1:]}), '{{}}'")
+            holder.commit()
+            everything = {"payload": {"last": 1}, "points": ids}  # it comes after the abandoned updates
+            single.post(f"{PATH}/points/payload?wait=true", everything)
+            stored = single.post(f"{PATH}/points", {"ids": ids[1:], "with_payload": True})
+            same([point["payload"] for point in stored], [{"last": 1}] * 7, f"turn {turn}")
+
+
 def test_a_stalled_update_ends_by_its_timeout_and_cannot_commit_after_the_next(single):
     point = next(IDS)
     for event in (locked_tables, frozen_postgresql):
