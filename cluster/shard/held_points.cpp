@@ -28,7 +28,8 @@ const model::Filter *selecting_filter(const model::UpdateOperation &operation)
 bool may_miss_points(const model::UpdateOperation &operation)
 {
 	const auto *upsert = std::get_if<model::UpsertPoints>(&operation);
-	return upsert == nullptr || upsert->mode == model::UpdateMode::kUpdateOnly;
+	return upsert == nullptr || upsert->mode == model::UpdateMode::kUpdateOnly ||
+		   (upsert->mode == model::UpdateMode::kUpsert && upsert->points.size() > 1);
 }
 
 HeldPoints::HeldPoints(const UpdateTarget &target, const model::UpdateOperation &operation)

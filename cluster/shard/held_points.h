@@ -11,7 +11,8 @@
 
 namespace vecext::shard {
 
-/* False for an INSERT, whose ON CONFLICT finds the newest row. */
+/* An INSERT's ON CONFLICT finds the newest row. But an upsert skips the points that are unchanged in its snapshot, and a
+ * transaction could change one of them while the upsert waits for another. */
 bool may_miss_points(const model::UpdateOperation &operation);
 
 class HeldPoints {

@@ -38,7 +38,7 @@ std::string begin_with_version_sql(bool is_serial)
 } /* namespace */
 
 RowTransaction::RowTransaction(postgres::Pool &pool, postgres::Connection &connection, bool is_serial)
-	: pool_(pool), connection_(connection), is_serial_(is_serial),
+	: pool_(pool), connection_(connection),
 	  version_(std::stoull(connection.command(begin_with_version_sql(is_serial)).text(0, 0)))
 {
 }
@@ -81,7 +81,7 @@ int64_t RowTransaction::write(const State &state, const shard::UpdatePart &part)
 	if (!guard || !guard->are_new)
 		ids.clear();
 	const shard::UpdateTarget target{
-		.pool = pool_, .table = table, .schema = state.schema, .version = version_, .is_blind = is_serial_};
+		.pool = pool_, .table = table, .schema = state.schema, .version = version_, .is_blind = true};
 	shard::UpdateStatement change = shard::unguarded_statement(target, part.operation);
 	const std::string sql = fmt::format(fmt::runtime(kCountedRows), change.sql, state.stored.number, part.shard,
 										change.parameters.add_point_ids(ids));

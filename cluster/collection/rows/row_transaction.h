@@ -52,7 +52,6 @@ private:
 	postgres::Pool &pool_;
 	postgres::Connection &connection_;
 	postgres::RollbackGuard rollback_{connection_};
-	bool is_serial_;
 	uint64_t version_ = 0; /* that its rows are offered */
 };
 

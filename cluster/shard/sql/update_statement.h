@@ -30,7 +30,8 @@ struct UpdateTarget {
 
 	uint64_t points = UINT64_MAX; /* about how many the table has, if that is known */
 
-	/* An upsert writes unchanged points too. Under SERIALIZABLE, looking at them would make it a reader. */
+	/* An upsert writes unchanged points too. Under READ COMMITTED, a rival could otherwise change a skipped point before
+	 * this commits. Under SERIALIZABLE, looking at them would make it a reader. */
 	bool is_blind = false;
 };
 
