@@ -24,6 +24,7 @@ extern "C" {
 #include "foreign/own_tables.h"
 #include "foreign/transaction.h"
 #include "foreign/paths.h"
+#include "foreign/view_locks.h"
 #include "hnsw/access_method.h"
 #include "hnsw/admin/recall_job.h"
 #include "hnsw/column_guard.h"
@@ -123,6 +124,7 @@ PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamLis
 PlannedStmt *on_planner(Query *query, const char *text, int options, ParamListInfo parameters)
 {
 	const pg::PathScope path = pg::enter_path_for_plan();
+	foreign::lock_rows_of_shards(query);
 	PlannedStmt *statement = foreign::plan_with_local_reads(plan_searches, query, text, options, parameters);
 	pg::leave_application_path(path);
 	return statement;

@@ -393,6 +393,8 @@ void reserve_check_and_send()
 	for (const SnapshotCheck &check : snapshot)
 		run_while_reserved([&] { check_snapshot(check); });
 	check_overwritten_points();
+	if (IsolationIsSerializable())
+		declare_reads_of_views();
 	declare_serial_reads();
 	repeat_serial_reads();
 	if (IsolationIsSerializable())

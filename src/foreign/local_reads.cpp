@@ -13,7 +13,6 @@ extern "C" {
 #include "nodes/makefuncs.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
-#include "parser/analyze.h"
 #include "parser/parse_relation.h"
 #include "parser/parsetree.h"
 #include "utils/builtins.h"
@@ -27,6 +26,7 @@ extern "C" {
 #include "foreign/pending_writes.h"
 #include "foreign/snapshot_reads.h"
 #include "foreign/transaction.h"
+#include "foreign/view_locks.h"
 #include "foreign/view_plans.h"
 
 namespace vecext::foreign {
@@ -72,15 +72,6 @@ Query *query_of_sublink(void *expression, SubLinkType type)
 {
 	const auto *link = static_cast<const SubLink *>(expression);
 	return link && IsA(link, SubLink) && link->subLinkType == type ? castNode(Query, link->subselect) : nullptr;
-}
-
-/* Its place in the range table, or 0. */
-int only_source(const Query *query)
-{
-	const List *sources = query->jointree ? query->jointree->fromlist : NIL;
-	return list_length(sources) == 1 && IsA(linitial(sources), RangeTblRef)
-			   ? linitial_node(RangeTblRef, sources)->rtindex
-			   : 0;
 }
 
 /* The local query's column of the same name and type, or 0. */
@@ -144,21 +135,6 @@ Expr *obstacle_of(const Query *local)
 			   : nullptr;
 }
 
-/* As the rewriter does for the tables of a view. */
-void lock_rows(Query *query, const RowMarkClause *mark)
-{
-	const int source = only_source(query);
-	RangeTblEntry *entry = source ? rt_fetch(source, query->rtable) : nullptr;
-	if (!entry || (entry->rtekind != RTE_SUBQUERY && entry->rtekind != RTE_RELATION))
-		return;
-	applyLockingClause(query, source, mark->strength, mark->waitPolicy, true);
-	if (entry->rtekind == RTE_SUBQUERY)
-		return lock_rows(entry->subquery, mark);
-	pg::require_privilege(query, entry, ACL_SELECT_FOR_UPDATE);
-	entry->rellockmode = RowShareLock;
-	LockRelationOid(entry->relid, RowShareLock);
-}
-
 void read_instead(Query *view, Query *local)
 {
 	const int source = only_source(view);
@@ -178,14 +154,15 @@ void read_instead(Query *view, Query *local)
 	lfirst(list_nth_cell(view->rtable, source - 1)) = entry;
 	view->jointree->quals = nullptr;
 	if (const RowMarkClause *mark = get_parse_rowmark(view, source))
-		lock_rows(local, mark);
+		lock_rows_of_source(local, mark);
 }
 
 void choose_source(Query *view, ViewChoices *choices)
 {
 	Query *local = *read_consistency ? nullptr : local_query(view);
 	Expr *obstacle = local ? obstacle_of(local) : nullptr;
-	if (!obstacle)
+	/* The wrapper guards just the rows that it returns, and its transaction may still write them. */
+	if (!obstacle || (view->rowMarks != NIL && reads_several_shards(local)))
 		return;
 	const Oid table = rt_fetch(only_source(view), view->rtable)->relid;
 	if (has_pending_writes(table, InvalidCommandId) || (IsolationIsSerializable() && remembers_reads())) {

@@ -89,7 +89,8 @@ void OwnRows::collect(const WrittenPoints &written, std::span<const PointName> n
 					   .columns = &test_.columns,
 					   .has_key = request.has_key,
 					   .ids = sorted_once(wanted.first(count)),
-					   .counters = request.counters});
+					   .counters = request.counters,
+					   .serial = request.serial});
 	MemoryContextSwitchTo(memory);
 	for (RemoteRow stored{}; lookup.next(&stored); MemoryContextReset(memory)) {
 		const std::optional<PointState> state =

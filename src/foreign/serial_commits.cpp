@@ -4,12 +4,23 @@
 #include "foreign/serial_commits.h"
 
 extern "C" {
+#include "access/genam.h"
+#include "access/htup_details.h"
 #include "access/relation.h"
 #include "access/table.h"
+#include "catalog/index.h"
+#include "catalog/namespace.h"
+#include "catalog/objectaddress.h"
+#include "catalog/pg_depend.h"
+#include "catalog/pg_rewrite.h"
 #include "common/hashfn.h"
 #include "storage/lock.h"
 #include "storage/predicate.h"
+#include "storage/predicate_internals.h"
+#include "storage/proc.h"
 #include "utils/acl.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
 #include "utils/rel.h"
 #include "utils/snapmgr.h"
 }
@@ -65,6 +76,64 @@ void follow_earlier(Relation stand_in, Touch theirs, const TouchedPoints &points
 		CheckForSerializableConflictIn(stand_in, nullptr, page_of(theirs, points.hashes[i]));
 }
 
+void declare_touch_at(Oid relation, Touch touch, const TouchedPoints &points)
+{
+	Relation stand_in = try_relation_open(relation, AccessShareLock);
+	if (stand_in == nullptr)
+		return;
+	const auto lock = [&](uint32 place) {
+		PredicateLockPage(stand_in, page_of(touch, place), GetTransactionSnapshot());
+	};
+	lock(kAnyPoint);
+	if (points.is_all)
+		lock(kAllPoints);
+	else
+		std::ranges::for_each(std::span(points.hashes).first(points.count), lock);
+	follow_earlier(stand_in, Touch::kWrite, points);
+	if (touch == Touch::kWrite)
+		follow_earlier(stand_in, Touch::kRead, points);
+	relation_close(stand_in, AccessShareLock);
+}
+
+/* Unlike ordinary locks, these outlast a rollback to a savepoint. A lock on an index counts for its table. */
+List *tables_with_own_predicate_locks()
+{
+	VirtualTransactionId own;
+	GET_VXID_FROM_PGPROC(own, *MyProc);
+	const PredicateLockData *status = GetPredicateLockStatusData();
+	List *tables = NIL;
+	for (int i = 0; i < status->nelements; i++)
+		if (VirtualTransactionIdEquals(status->xacts[i].vxid, own)) {
+			const Oid relation = GET_PREDICATELOCKTARGETTAG_RELATION(status->locktags[i]);
+			const Oid indexed = IndexGetRelation(relation, true);
+			tables = list_append_unique_oid(tables, OidIsValid(indexed) ? indexed : relation);
+		}
+	return tables;
+}
+
+List *add_views_over(Oid table, Oid schema, List *views)
+{
+	Relation dependencies = table_open(DependRelationId, AccessShareLock);
+	Relation rules = table_open(RewriteRelationId, AccessShareLock);
+	ScanKeyData keys[2];
+	ScanKeyInit(&keys[0], Anum_pg_depend_refclassid, BTEqualStrategyNumber, F_OIDEQ, RelationRelationId);
+	ScanKeyInit(&keys[1], Anum_pg_depend_refobjid, BTEqualStrategyNumber, F_OIDEQ, table);
+	SysScanDesc scan = systable_beginscan(dependencies, DependReferenceIndexId, true, nullptr, lengthof(keys), keys);
+	while (HeapTuple row = systable_getnext(scan)) {
+		const auto *user = reinterpret_cast<Form_pg_depend>(GETSTRUCT(row));
+		HeapTuple rule = user->classid == RewriteRelationId
+							 ? get_catalog_object_by_oid(rules, Anum_pg_rewrite_oid, user->objid)
+							 : nullptr;
+		const Oid view = rule ? reinterpret_cast<Form_pg_rewrite>(GETSTRUCT(rule))->ev_class : InvalidOid;
+		if (get_rel_namespace(view) == schema)
+			views = list_append_unique_oid(views, view);
+	}
+	systable_endscan(scan);
+	table_close(rules, AccessShareLock);
+	table_close(dependencies, AccessShareLock);
+	return views;
+}
+
 } /* namespace */
 
 void TouchedPoints::add(const IdBytes &id)
@@ -80,21 +149,18 @@ void TouchedPoints::add(const IdBytes &id)
 void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, const TouchedPoints &points)
 {
 	const Oid view = view_named_as(remote);
-	Relation stand_in = try_relation_open(OidIsValid(view) ? view : foreign_table, AccessShareLock);
-	if (stand_in == nullptr)
-		return;
-	const auto lock = [&](uint32 place) {
-		PredicateLockPage(stand_in, page_of(touch, place), GetTransactionSnapshot());
-	};
-	lock(kAnyPoint);
-	if (points.is_all)
-		lock(kAllPoints);
-	else
-		std::ranges::for_each(std::span(points.hashes).first(points.count), lock);
-	follow_earlier(stand_in, Touch::kWrite, points);
-	if (touch == Touch::kWrite)
-		follow_earlier(stand_in, Touch::kRead, points);
-	relation_close(stand_in, AccessShareLock);
+	declare_touch_at(OidIsValid(view) ? view : foreign_table, touch, points);
+}
+
+void declare_reads_of_views()
+{
+	const Oid schema = get_namespace_oid(kViewSchema, true);
+	const List *tables = OidIsValid(schema) ? tables_with_own_predicate_locks() : NIL;
+	List *views = NIL;
+	for (int i = 0; i < list_length(tables); i++)
+		views = add_views_over(list_nth_oid(tables, i), schema, views);
+	for (int i = 0; i < list_length(views); i++)
+		declare_touch_at(list_nth_oid(views, i), Touch::kRead, {.is_all = true});
 }
 
 void declare_read_through(const List *tables)

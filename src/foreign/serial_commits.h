@@ -37,4 +37,8 @@ enum class Touch : uint8_t { kRead, kWrite };
  * does not assume that it has read only from its snapshot. */
 void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, const TouchedPoints &points);
 
+/* Before the other declarations of a COMMIT that sends rows. PostgreSQL knows the transaction's reads of a node's views,
+ * but another transaction makes its writes. So each such read counts as a read of all points. */
+void declare_reads_of_views();
+
 } /* namespace vecext::foreign */

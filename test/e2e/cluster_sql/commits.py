@@ -5,6 +5,7 @@ SEED names the first seed of the random case, and SEEDS their number.
 
 import base64
 import contextlib
+import functools
 import hmac
 import itertools
 import json
@@ -65,7 +66,7 @@ def book(sql, draw, schemas, level, account, token, amount):
     schema, (bank, point) = draw.choice(schemas), account
     table, source = f"{schema}.{bank}", f"{draw.choice(schemas)}.{bank}"
     locks = level == "READ COMMITTED"
-    if draw.random() < 0.3 or (locks and schema == "qdrant"):
+    if draw.random() < 0.3:
         change = f"jsonb_build_object('n', payload['n']::int + {amount}, '{token}', {amount})"
         same(sql(f"UPDATE {table} SET payload = payload || {change} WHERE id = {point}"), 1)
         return
@@ -188,6 +189,23 @@ def test_random_updates_reach_the_points_that_transactions_keep_rewriting(server
         for writer in writers:
             writer.result()
     servers[0].delete(f"{path}/index/n?wait=true")
+
+
+def test_for_update_locks_the_points_of_several_shards(node):
+    holder, other, last = Session(node), Session(node), "SELECT id::text FROM qdrant.locked ORDER BY id"
+    holder.create("locked", shard_number=3)
+    holder(upsert_points("qdrant.locked", range(6), 0))
+    holder("PREPARE take AS SELECT FROM qdrant.locked WHERE id = 2 FOR UPDATE; EXECUTE take")
+    for take in (
+        "EXECUTE take",
+        "SELECT EXISTS (SELECT FROM qdrant.locked WHERE id = 2 FOR SHARE)",
+        "WITH taken AS (SELECT id FROM qdrant.locked l WHERE id::text = '2' FOR NO KEY UPDATE OF l) TABLE taken",
+    ):
+        holder(f"BEGIN; {take}")
+        same([point for (point,) in other(f"{last} FOR UPDATE SKIP LOCKED")], list("01345"), take)
+        other.refuses("55P03", "SELECT FROM qdrant.locked WHERE id = 2 FOR UPDATE NOWAIT")
+        holder("COMMIT")
+    same(holder(f"SELECT id::text FROM qdrant.locked {NEAREST} FOR UPDATE"), [("5",)])
 
 
 def test_a_version_never_repeats(servers, pair):
@@ -375,8 +393,10 @@ def serial_steps(draw, own, banks):
     return [(draw.choice(READS), *read) for read in reads] + [("write", *account) for account in written]
 
 
-def run_serial_step(sql, schema, step, value):
+def run_serial_step(sql, schemas, step, value):
+    """`schemas` has that of the reads, and that of the writes."""
     kind, bank, points = step
+    schema = schemas[kind == "write"]
     if kind == "write":
         row = f"{points}, %s, '[{points + 1},0,0,0]'"
         return sql(f"INSERT INTO {schema}.{bank} (id, payload, vector) VALUES ({row})", Jsonb({"n": value}))
@@ -436,13 +456,64 @@ def test_random_serializable_transactions_have_an_order(servers, seeds):
         draw = random.Random(f"{seed} {turn}")
         open_accounts(servers[0], with_vectors=True)
         banks = draw.sample(list(BANKS), draw.randrange(1, 3))
-        schemas = [draw.choice(WAYS) for _ in sessions]
+        schemas = [draw.choice((*zip(WAYS, WAYS, strict=True), SCHEMAS, SCHEMAS, SCHEMAS[::-1])) for _ in sessions]
         steps = {own: serial_steps(draw, own, banks) for own in range(len(sessions))}
         results = interleave(draw, sessions, schemas, steps)
         case = f"seed {seed}, turn {turn}: {schemas} ran {steps}, and committed {results}"
         stored = {bank: dict.fromkeys(range(6), 0) for bank in BANKS}
         assert results, case
         assert any(explains(order, stored, steps, results) for order in itertools.permutations(results)), case
+
+
+def test_reads_through_a_view_guard_writes_through_foreign_tables(servers, pair):
+    reads = ("TABLE qdrant.{}", "SELECT FROM qdrant.{} WHERE id = 7", f"SELECT FROM qdrant.{{}} {NEAREST}")
+    for read, undo in itertools.product(reads, ("", "ROLLBACK TO s")):
+        open_accounts(servers[0], with_vectors=True)
+        for sql, (own, other) in zip(pair, itertools.permutations(BANKS), strict=True):
+            sql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; SAVEPOINT s; {read.format(other)}; {undo}")
+            sql(upsert_points(f"banks.{own}", [7], 1))
+        pair[0]("COMMIT")
+        pair[1].refuses("40001", "COMMIT")
+
+
+def test_a_written_id_is_still_read_under_other_shard_keys(peers):
+    sessions, table = [Session(peer) for peer in peers[:2]], "qdrant_remote.twins"
+    sessions[0].create("twins", sharding_method="custom")
+    for key in (0, 1):
+        peers[0].put("/collections/twins/shards", {"shard_key": key})
+    for point, where in enumerate(("true", "id = {}", "id = {} AND shard_key = '{}'")):
+        for key, sql in enumerate(sessions):
+            sql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; INSERT INTO {table} (id, shard_key) VALUES ({point}, '{key}')")
+            sql(f"SELECT count(*) FROM {table} WHERE {where.format(point, 1 - key)}")
+        sessions[0]("COMMIT")
+        sessions[1].refuses("40001", "COMMIT")
+
+
+def test_a_random_upsert_of_unchanged_points_is_whole_beside_a_transaction(node, seeds):
+    """The transaction holds one point until the upsert waits for it, and then changes the others too."""
+    rival, writer, ids = Session(node), Session(node), list(range(6))
+    for name, shards in (("whole", 1), ("split", 3)):
+        rival.create(name, shard_number=shards)
+    import_from(rival, "resent", node, "secret", "whole, split")
+    points = {"points": [{"id": i, "vector": [i + 1, 0, 0, 0], "payload": {"n": 0}} for i in ids]}
+    ways = [(name, functools.partial(writer, upsert_points(f"resent.{name}", ids, 0))) for name in ("whole", "split")]
+    ways.append(("whole", functools.partial(node.put, "/collections/whole/points?wait=true", points)))
+    with ThreadPoolExecutor() as pool:
+        for seed, (name, upsert) in itertools.product(seeds, ways):
+            held = random.Random(seed).choice(ids)
+            rival(f"DELETE FROM qdrant.{name}")
+            upsert()
+            rival(f"BEGIN; {ADD.format(f'qdrant.{name}', held)}")
+            waiting = pool.submit(upsert)
+            while not (waiting.done() or rival("SELECT FROM pg_locks WHERE NOT granted")):
+                pass
+            try:
+                rival(f"{ADD.format(f'qdrant.{name}', 'id')} AND id <> {held}; COMMIT")
+            except psycopg.errors.DeadlockDetected:
+                rival("ROLLBACK")
+            with contextlib.suppress(psycopg.errors.SerializationFailure):
+                waiting.result()
+            same(rival.one(f"SELECT count(DISTINCT payload) FROM qdrant.{name}"), 1, f"seed {seed}, {upsert}")
 
 
 def test_serializable_transactions_on_different_collections_all_commit(pair):
@@ -742,7 +813,7 @@ def test_random_transactions_over_a_collection_and_own_tables_have_an_order(serv
         draw = random.Random(f"{seed} {turn}")
         open_accounts(servers[0], with_vectors=True)
         sessions[0]("TRUNCATE banks.own")
-        schemas = [draw.choice(WAYS[1:]) for _ in sessions]
+        schemas = [[draw.choice(WAYS[1:])] * 2 for _ in sessions]
         steps = {own: serial_steps(draw, own, ["east", "own"]) for own in range(len(sessions))}
         results = interleave(draw, sessions, schemas, steps)
         case = f"seed {seed}, turn {turn}: {schemas} ran {steps}, and committed {results}"
