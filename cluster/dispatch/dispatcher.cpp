@@ -95,7 +95,7 @@ Dispatcher::Dispatcher(std::shared_ptr<collection::TableOfContent> toc, std::sha
 					   std::shared_ptr<inference::Embedder> embedder)
 	: toc_(std::move(toc)), cluster_(std::move(cluster)),
 	  embedder_(embedder ? std::move(embedder) : std::make_shared<inference::Embedder>(config::InferenceSettings())),
-	  order_(std::make_shared<UpdateOrder>()),
+	  order_(std::make_shared<UpdateOrder>(!cluster_)),
 	  commits_(toc_ ? std::make_shared<collection::OpenCommits>(toc_->pool()) : nullptr)
 {
 }

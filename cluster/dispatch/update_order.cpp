@@ -98,10 +98,12 @@ void UpdateOrder::Place::await_turn(const model::UpdateParams &params) const
 	};
 	if (has_turn_by(std::min(soon, params.begin_until())))
 		return;
-	/* A client that has left during a long wait may have written through a view, which has no place here. */
-	if (!has_turn_by(params.begin_until()) ||
-		model::Deadline(Time::max(), scheduling::Worker::watch_client()).is_over())
+	if (!has_turn_by(params.begin_until()))
 		throw model::update_timed_out(params);
+	/* A client that has left during a long wait may have written through a view, which has no place here. */
+	if (const auto *gone = order_.has_other_writers_ ? scheduling::Worker::watch_client() : nullptr; gone && *gone)
+		throw model::Error(model::ErrorKind::kTimeout,
+						   "the update was dropped, because its client left while it waited");
 }
 
 void UpdateOrder::Place::leave()

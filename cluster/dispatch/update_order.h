@@ -38,6 +38,9 @@ class UpdateOrder {
 public:
 	using Time = model::Deadline::Time;
 
+	/* `has_other_writers` is for a single node, whose views write without a place. */
+	explicit UpdateOrder(bool has_other_writers) : has_other_writers_(has_other_writers) {}
+
 	/* The place of the calling thread's request. The order outlives it. */
 	class Place {
 	public:
@@ -48,7 +51,7 @@ public:
 		Place(const Place &) = delete;
 		Place &operator=(const Place &) = delete;
 
-		/* Throws kTimeout if an earlier update outlasts this one's timeout. */
+		/* Throws kTimeout if an earlier update outlasts this one's timeout, or its client on a single node. */
 		void await_turn(const model::UpdateParams &params) const;
 
 	private:
@@ -60,6 +63,7 @@ public:
 	};
 
 private:
+	const bool has_other_writers_;
 	std::mutex mutex_;
 	std::vector<std::shared_ptr<Entry>> present_;
 	std::deque<std::shared_ptr<Entry>> recent_; /* all that have entered in the last second, the oldest first */
