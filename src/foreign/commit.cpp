@@ -382,10 +382,14 @@ void reserve_check_and_send()
 	const bool has_late_points = note_overwritten_points(sent);
 	const std::span<const SnapshotCheck> snapshot = snapshot_checks(sent);
 	const bool relies_on_reads = has_locks || !snapshot.empty() || has_late_points || serial_scans() > 0;
+	const List *views_read = IsolationIsSerializable() ? views_read_serially() : NIL;
 	int batches = 0;
 	for_each_batch(sent, [&](const WriteTarget &, std::string_view) { batches++; });
 	if (batches > 1 || relies_on_reads || IsolationIsSerializable()) {
 		want_turns_of_reads();
+		for (const WriteTarget *target : all_write_targets())
+			if (views_read != NIL && list_member_oid(views_read, view_named_as(target->remote)))
+				want_as_read(target->remote);
 		want_written_points(sent, relies_on_reads);
 		take_reservations();
 	}
@@ -393,8 +397,7 @@ void reserve_check_and_send()
 	for (const SnapshotCheck &check : snapshot)
 		run_while_reserved([&] { check_snapshot(check); });
 	check_overwritten_points();
-	if (IsolationIsSerializable())
-		declare_reads_of_views();
+	declare_reads_of_views(views_read);
 	declare_serial_reads();
 	repeat_serial_reads();
 	if (IsolationIsSerializable())

@@ -111,6 +111,15 @@ List *tables_with_own_predicate_locks()
 	return tables;
 }
 
+bool has_overwritten_read()
+{
+	const auto *own = static_cast<const SERIALIZABLEXACT *>(ShareSerializableXact());
+	LWLockAcquire(SerializableXactHashLock, LW_SHARED);
+	const bool has = (own->flags & SXACT_FLAG_SUMMARY_CONFLICT_OUT) != 0 || !pg::is_empty_list(&own->outConflicts);
+	LWLockRelease(SerializableXactHashLock);
+	return has;
+}
+
 List *add_views_over(Oid table, Oid schema, List *views)
 {
 	Relation dependencies = table_open(DependRelationId, AccessShareLock);
@@ -152,13 +161,22 @@ void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, co
 	declare_touch_at(OidIsValid(view) ? view : foreign_table, touch, points);
 }
 
-void declare_reads_of_views()
+List *views_read_serially()
 {
 	const Oid schema = get_namespace_oid(kViewSchema, true);
 	const List *tables = OidIsValid(schema) ? tables_with_own_predicate_locks() : NIL;
 	List *views = NIL;
 	for (int i = 0; i < list_length(tables); i++)
 		views = add_views_over(list_nth_oid(tables, i), schema, views);
+	return views;
+}
+
+void declare_reads_of_views(const List *views)
+{
+	if (views != NIL && has_overwritten_read())
+		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
+						errmsg("could not serialize access due to a concurrent change of rows that were read"),
+						errhint("The transaction might succeed if retried.")));
 	for (int i = 0; i < list_length(views); i++)
 		declare_touch_at(list_nth_oid(views, i), Touch::kRead, {.is_all = true});
 }

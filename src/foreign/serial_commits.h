@@ -37,8 +37,11 @@ enum class Touch : uint8_t { kRead, kWrite };
  * does not assume that it has read only from its snapshot. */
 void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, const TouchedPoints &points);
 
-/* Before the other declarations of a COMMIT that sends rows. PostgreSQL knows the transaction's reads of a node's views,
- * but another transaction makes its writes. So each such read counts as a read of all points. */
-void declare_reads_of_views();
+/* The Oids of a node's views whose tables this SERIALIZABLE transaction has read. */
+List *views_read_serially();
+
+/* Before the other declarations of a COMMIT that sends rows. PostgreSQL knows the reads of those views, but another
+ * transaction makes the writes. So each counts as a read of all points, and any overwritten read raises 40001. */
+void declare_reads_of_views(const List *views);
 
 } /* namespace vecext::foreign */

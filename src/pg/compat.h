@@ -279,6 +279,16 @@ inline bool holds_lock(Oid relation, LOCKMODE least)
 #endif
 }
 
+/* For a list in shared memory, whose type differs between versions. */
+inline bool is_empty_list(const auto *head)
+{
+#if PG_VERSION_NUM >= 160000
+	return head->head.next == nullptr || head->head.next == &head->head;
+#else
+	return head->next == head;
+#endif
+}
+
 /* Makes the executor check one more privilege on a table of the query. */
 inline void require_privilege([[maybe_unused]] Query *query, RangeTblEntry *table, AclMode privilege)
 {
