@@ -124,7 +124,6 @@ PlannedStmt *plan_searches(Query *query, const char *text, int options, ParamLis
 PlannedStmt *on_planner(Query *query, const char *text, int options, ParamListInfo parameters)
 {
 	const pg::PathScope path = pg::enter_path_for_plan();
-	foreign::lock_rows_of_shards(query);
 	PlannedStmt *statement = foreign::plan_with_local_reads(plan_searches, query, text, options, parameters);
 	pg::leave_application_path(path);
 	return statement;
@@ -132,6 +131,7 @@ PlannedStmt *on_planner(Query *query, const char *text, int options, ParamListIn
 
 void on_relation_info(PlannerInfo *root, Oid table, bool is_parent, RelOptInfo *rel)
 {
+	foreign::mark_rows_of_shards(root, rel);
 	versions::warn_of_changed_libraries(rel);
 	payload::hide_outdated_indexes(rel);
 	pages::note_planned_indexes(rel);

@@ -4,14 +4,18 @@
 #include "foreign/view_locks.h"
 
 extern "C" {
-#include "catalog/namespace.h"
+#include "access/sysattr.h"
+#include "catalog/pg_type.h"
+#include "nodes/makefuncs.h"
+#include "optimizer/planner.h"
+#include "optimizer/prep.h"
 #include "parser/analyze.h"
 #include "parser/parse_relation.h"
 #include "parser/parsetree.h"
 #include "storage/lmgr.h"
 }
 
-#include "foreign/options.h"
+#include <algorithm>
 
 namespace vecext::foreign {
 
@@ -24,22 +28,54 @@ bool is_union_of_shards(const RangeTblEntry *entry)
 		   strcmp(entry->eref->aliasname, "read_only_points") == 0;
 }
 
-bool visit_marks(Node *node, void *)
+void require_row_locks(Query *query, RangeTblEntry *table)
 {
-	if (!node || !IsA(node, Query))
-		return node && pg::walk_expression(node, visit_marks, nullptr);
-	Query *query = castNode(Query, node);
-	for (int i = 0; i < list_length(query->rowMarks); i++) {
-		const auto *mark = list_nth_node(RowMarkClause, query->rowMarks, i);
-		const RangeTblEntry *entry = rt_fetch(mark->rti, query->rtable);
-		const List *branches = is_union_of_shards(entry) ? entry->subquery->rtable : NIL;
-		for (int j = 0; j < list_length(branches); j++)
-			if (Query *branch = list_nth_node(RangeTblEntry, branches, j)->subquery) {
-				lock_rows_of_source(branch, mark);
-				branch->hasForUpdate = true; /* the planner cannot lock a branch that it has pulled up */
-			}
+	pg::require_privilege(query, table, ACL_SELECT_FOR_UPDATE);
+	table->rellockmode = RowShareLock;
+	LockRelationOid(table->relid, RowShareLock);
+}
+
+/* Their places in the range table, or NIL unless all branches are plain tables. */
+List *tables_of_union(const PlannerInfo *root, Index parent)
+{
+	List *tables = NIL;
+	for (int i = 0; i < list_length(root->append_rel_list); i++) {
+		const auto *branch = list_nth_node(AppendRelInfo, root->append_rel_list, i);
+		if (branch->parent_relid != parent)
+			continue;
+		const RangeTblEntry *entry = planner_rt_fetch(branch->child_relid, root);
+		if (entry->rtekind != RTE_RELATION || entry->relkind != RELKIND_RELATION || entry->inh)
+			return NIL;
+		tables = lappend_int(tables, static_cast<int>(branch->child_relid));
 	}
-	return pg::walk_query(query, visit_marks, nullptr, 0);
+	return tables;
+}
+
+template <class Value> Value *with_room_in_front(const Value *values, int count, int room)
+{
+	auto *longer = palloc0_array(Value, room + count);
+	std::copy_n(values, count, longer + room);
+	return longer;
+}
+
+/* A subquery has no system columns. The planner translates them to those of each branch, once they have a place. */
+void allow_system_columns(RelOptInfo *rel)
+{
+	constexpr AttrNumber kFirst = FirstLowInvalidHeapAttributeNumber + 1;
+	const int count = rel->max_attr - rel->min_attr + 1, room = rel->min_attr - kFirst;
+	rel->attr_needed = with_room_in_front(rel->attr_needed, count, room);
+	rel->attr_widths = with_room_in_front(rel->attr_widths, count, room);
+	rel->min_attr = kFirst;
+}
+
+/* The executor finds the row of a mark by the names of these columns. */
+void add_junk_column(PlannerInfo *root, RelOptInfo *rel, AttrNumber column, Oid type, char *name)
+{
+	Var *var = makeVar(static_cast<int>(rel->relid), column, type, -1, InvalidOid, 0);
+	const auto place = static_cast<AttrNumber>(list_length(root->processed_tlist) + 1);
+	root->processed_tlist = lappend(root->processed_tlist, makeTargetEntry(&var->xpr, place, name, true));
+	rel->reltarget->exprs = lappend(rel->reltarget->exprs, copyObjectImpl(var));
+	rel->attr_needed[column - rel->min_attr] = bms_make_singleton(0);
 }
 
 } /* namespace */
@@ -60,10 +96,9 @@ void lock_rows_of_source(Query *query, const RowMarkClause *mark)
 		return;
 	applyLockingClause(query, source, mark->strength, mark->waitPolicy, true);
 	if (entry->rtekind == RTE_SUBQUERY)
-		return lock_rows_of_source(entry->subquery, mark);
-	pg::require_privilege(query, entry, ACL_SELECT_FOR_UPDATE);
-	entry->rellockmode = RowShareLock;
-	LockRelationOid(entry->relid, RowShareLock);
+		lock_rows_of_source(entry->subquery, mark);
+	else
+		require_row_locks(query, entry);
 }
 
 bool reads_several_shards(const Query *query)
@@ -72,10 +107,35 @@ bool reads_several_shards(const Query *query)
 	return source != 0 && is_union_of_shards(rt_fetch(source, query->rtable));
 }
 
-void lock_rows_of_shards(Query *query)
+void mark_rows_of_shards(PlannerInfo *root, const RelOptInfo *rel)
 {
-	if (OidIsValid(get_namespace_oid(kViewSchema, true)))
-		visit_marks(reinterpret_cast<Node *>(query), nullptr);
+	if (root->rowMarks == NIL || rel->reloptkind != RELOPT_OTHER_MEMBER_REL)
+		return;
+	const Index parent = root->append_rel_array[rel->relid]->parent_relid;
+	PlanRowMark *mark = get_plan_rowmark(root->rowMarks, parent);
+	const bool is_due = mark && !mark->isParent && is_union_of_shards(planner_rt_fetch(parent, root));
+	const List *tables = is_due ? tables_of_union(root, parent) : NIL;
+	if (tables == NIL)
+		return;
+	if (const RowMarkClause *clause = get_parse_rowmark(root->parse, parent)) {
+		mark->strength = clause->strength;
+		mark->waitPolicy = clause->waitPolicy;
+	}
+	mark->markType = select_rowmark_type(planner_rt_fetch(rel->relid, root), mark->strength);
+	mark->allMarkTypes = 1 << mark->markType;
+	for (int i = 0; i < list_length(tables); i++) {
+		PlanRowMark *own = makeNode(PlanRowMark);
+		*own = *mark;
+		own->rti = list_nth_int(tables, i);
+		root->rowMarks = lappend(root->rowMarks, own);
+		if (mark->strength != LCS_NONE)
+			require_row_locks(root->parse, planner_rt_fetch(own->rti, root));
+	}
+	mark->isParent = true;
+	RelOptInfo *shards = root->simple_rel_array[parent];
+	allow_system_columns(shards);
+	add_junk_column(root, shards, SelfItemPointerAttributeNumber, TIDOID, psprintf("ctid%u", mark->rowmarkId));
+	add_junk_column(root, shards, TableOidAttributeNumber, OIDOID, psprintf("tableoid%u", mark->rowmarkId));
 }
 
 } /* namespace vecext::foreign */

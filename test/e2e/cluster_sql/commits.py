@@ -208,6 +208,51 @@ def test_for_update_locks_the_points_of_several_shards(node):
     same(holder(f"SELECT id::text FROM qdrant.locked {NEAREST} FOR UPDATE"), [("5",)])
 
 
+def test_random_locking_statements_do_the_same_on_one_shard_and_on_several(node, seeds):
+    """A rival makes each statement wait and check its rows again. Then its rows and its locks are compared."""
+    sql, rival = Session(node), Session(node)
+    sql("CREATE TABLE picks (id point_id, n int)")
+    for name, shards in (("marked_1", 1), ("marked_3", 3)):
+        sql.create(name, shard_number=shards)
+        sql(
+            f"CREATE FUNCTION {name}_point(wanted bigint) RETURNS SETOF qdrant.{name} STABLE LANGUAGE sql"
+            f" AS 'SELECT * FROM qdrant.{name} WHERE id = wanted FOR UPDATE'"
+        )
+    rows = "SELECT q.id::text, payload FROM qdrant.{0} q"
+    statements = (
+        f"{rows} JOIN picks USING (id) FOR UPDATE",
+        f"{rows} WHERE id IN (SELECT id FROM picks) FOR SHARE",
+        f"{rows} WHERE payload['n'] = '0' {NEAREST} FOR UPDATE",
+        f"{rows} ORDER BY q.id LIMIT 2 FOR UPDATE SKIP LOCKED",
+        f"{rows} JOIN picks ON payload['n']::int = picks.n FOR UPDATE OF picks",
+        f"{rows} JOIN picks ON payload['n']::int = picks.n FOR NO KEY UPDATE",
+        "SELECT q.id::text, payload FROM picks LEFT JOIN qdrant.{0} q USING (id) FOR UPDATE OF picks",
+        "UPDATE picks SET n = n + 1 FROM qdrant.{0} q WHERE q.id = picks.id RETURNING q.id::text, payload",
+        "SELECT id::text, payload FROM {0}_point({1})",
+    )
+    changes = (ADD.format("qdrant.{0}", "{1}, 7"), "DELETE FROM qdrant.{0} WHERE id = {1}", "UPDATE picks SET n = 0")
+
+    def outcome(name, statement, change, picked):
+        sql(f"{upsert_points(f'qdrant.{name}', range(8), 0)}; DELETE FROM picks")
+        sql(f"INSERT INTO picks SELECT i::point_id, 0 FROM unnest(ARRAY{picked}) i")
+        rival(f"BEGIN; {change.format(name, picked[0])}")
+        sql("BEGIN")
+        waiting = pool.submit(sql, statement.format(name, picked[0]))
+        while not (waiting.done() or rival("SELECT FROM pg_locks WHERE NOT granted")):
+            pass
+        rival("COMMIT")
+        found = sorted(map(str, waiting.result()))
+        free = sorted(rival(f"SELECT id::text FROM qdrant.{name} FOR UPDATE SKIP LOCKED"))
+        sql("ROLLBACK")
+        return found, free
+
+    with ThreadPoolExecutor() as pool:
+        for seed, statement in itertools.product(seeds, statements):
+            draw = random.Random(f"{seed} {statement}")
+            case = statement, draw.choice(changes), draw.sample(range(8), 2)
+            same(outcome("marked_3", *case), outcome("marked_1", *case), f"seed {seed}: {case}")
+
+
 def test_a_version_never_repeats(servers, pair):
     sql, draw, versions = pair[0], random.Random(1), []
     for turn in range(40):
@@ -474,6 +519,13 @@ def test_reads_through_a_view_guard_writes_through_foreign_tables(servers, pair)
             sql(upsert_points(f"banks.{own}", [7], 1))
         pair[0]("COMMIT")
         pair[1].refuses("40001", "COMMIT")
+    for read, (own, other) in itertools.product(reads, itertools.product(BANKS, repeat=2)):
+        open_accounts(servers[0], with_vectors=True)
+        pair[0](f"BEGIN ISOLATION LEVEL SERIALIZABLE; {read.format(other)}")
+        pair[1](f"BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT FROM qdrant.{own} WHERE id = 2")
+        pair[1](f"{upsert_points(f'qdrant.{other}', [7], 1)}; COMMIT")
+        pair[0](upsert_points(f"banks.{own}", [2], 1))
+        pair[0].refuses("40001", "COMMIT")
 
 
 def test_a_written_id_is_still_read_under_other_shard_keys(peers):
