@@ -8,7 +8,9 @@
  */
 
 #include <algorithm>
+#include <utility>
 
+#include "base/scheduling/lanes.h"
 #include "model/error.h"
 #include "model/rows.h"
 #include "postgres/retry_on_lock.h"
@@ -22,6 +24,17 @@
 
 namespace vecext::shard {
 
+namespace {
+
+/* For an update that has met a rival, and now holds its points. The flag of its deadline may lag behind the connection. */
+void drop_if_abandoned()
+{
+	if (const std::atomic<bool> *gone = scheduling::Worker::watch_client(); gone && *gone)
+		throw model::Error(model::ErrorKind::kTimeout, "the update met a transaction, and its client has left");
+}
+
+} /* namespace */
+
 /* An application's transaction may hold a row for long. Updates of other points go on between the attempts. Those
  * wait for an update by filter anyway. So its attempts keep their locks ever longer, or steady writers would starve it. */
 UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateOperation &operation,
@@ -34,15 +47,17 @@ UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateO
 	UpdateOutcome outcome;
 	constexpr std::chrono::milliseconds kFirstPatience{400}, kMostPatience{3200};
 	std::chrono::milliseconds next_patience{0};
+	bool is_repeated = false;
 	const auto attempt = [&] {
 		const auto patience =
 			std::min(next_patience, std::chrono::floor<std::chrono::milliseconds>(begin_until - Time::clock::now()));
 		if (model::selects_by_filter(operation))
 			next_patience = std::clamp(2 * next_patience, kFirstPatience, kMostPatience);
 		CommitQueue::Member own(queue_, request, call);
+		own.has_failed_in_group = std::exchange(is_repeated, true); /* it then goes alone, and locks its points first */
 		while (!own.outcome.operation && own.await_turn(begin_until)) {
 			const std::unique_lock lock(writing_, begin_until);
-			if (!lock || (own.has_failed_in_group && until.is_over()))
+			if (!lock)
 				break;
 			const auto group =
 				own.gather([&](const CommitQueue::Member &next) { return next.request.known == columns; });
@@ -81,17 +96,15 @@ void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group, std
 				isolation = postgres::Isolation::kRepeatableRead;
 		}
 		try {
-			if (patience.count() > 0)
+			if (group.front()->has_failed_in_group)
 				record_under_locks(schema, group, changes, patience);
 			else
 				record_at_once(changes, isolation);
 		} catch (const postgres::SqlError &error) {
-			if (error.sqlstate() != model::kConcurrentChange)
+			if (error.sqlstate() != model::kConcurrentChange || group.size() > 1)
 				throw;
 			if (is_in_doubt_) /* the numbers are spent, so update() begins again */
 				return;
-			if (std::ranges::any_of(group, [](const auto *member) { return member->call.deadline.is_over(); }))
-				throw postgres::StallWatch::timeout();
 			record_under_locks(schema, group, changes, patience);
 		}
 	} catch (const postgres::Unwanted &) {
@@ -174,6 +187,7 @@ void LocalShard::record_under_locks(const ShardSchema &schema, CommitQueue::Grou
 			connection.command("SET LOCAL lock_timeout = " + std::to_string(patience.count()));
 		for (const HeldPoints &held : points)
 			held.lock(connection);
+		drop_if_abandoned();
 		postgres::Result result = connection.execute_all(changes, model::kNoDeadline);
 		connection.command("COMMIT");
 		return result;
