@@ -5,7 +5,7 @@
 
 # These need vecextd. The suites server_manual, embedded_columns, search_replica, cluster_sql and orms paste them.
 elsewhere='server/(storage|sql-writes|attached-tables|embedded-columns|search-replica)|operations/(security|shared-database)|cluster/(sql|orms)'
-mapfile -t pages < <(cd "$repo/docs" && grep -oE '[a-z/-]+\.md' README.md | xargs grep -sl '^```sql$' | grep -vE "^($elsewhere).md")
+mapfile -t pages < <(cd "$repo/docs" && grep -oE '[a-z/-]+\.md' README.md | awk '!seen[$0]++' | xargs grep -sl '^```sql$' | grep -vE "^($elsewhere).md")
 at_least "${#pages[@]}" 25 "the manual has pages with SQL"
 
 examples() { awk '/^```sql$/ { shown = 1; next } /^```$/ { shown = 0 } shown' "$@"; }
