@@ -69,9 +69,12 @@ server_stop main
 server_start main "${tight[@]}" max_worker_processes=8
 export PGDATABASE=of_vector
 new_table 1000 6000
-for _ in 1 2 3 4 5; do
+# The sizes of the segments depend on the worker's pace. So rows are added until a compaction is too large, and once more.
+for _ in {1..25}; do
+	skipped=$(grep -cE 'LOG: +skipping a merge' "$(server_log main)")
 	must "CALL add_rows(6000)"
 	eventually "inverted_pending_rows('items_v') < 3000" || break
+	[ "$skipped" = 0 ] || break
 done
 at_most "$(stats pending_rows)" 3000 "a worker goes on flushing when its compactions have no room"
 ok "and ends" eventually "count(*) = 0 FROM pg_stat_activity WHERE backend_type = 'vecext merge worker'"
