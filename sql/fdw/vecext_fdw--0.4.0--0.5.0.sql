@@ -317,15 +317,19 @@ BEGIN
 	RETURN number;
 END $$;
 
--- One look of await_follower(). A copy renews the patience, because it takes as long as the tables are large.
-CREATE PROCEDURE look_at_follower(wish text, number bigint, began timestamptz, patience interval, INOUT since timestamptz,
-	INOUT told text, INOUT is_done boolean) LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+-- One look of await_follower(). A copy takes as long as the tables are large, so its time does not count. It must not
+-- renew the patience, because a failing one is repeated for ever.
+CREATE PROCEDURE look_at_follower(wish text, number bigint, began timestamptz, INOUT patience interval,
+	INOUT looked timestamptz, INOUT told text, INOUT is_done boolean) LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
 	s record;
 BEGIN
 	SELECT * INTO STRICT s FROM qdrant_storage.source;
 	is_done := CASE WHEN wish IS NULL THEN s.level_at >= began ELSE s.served >= number END;
-	since := CASE WHEN s.is_copying THEN clock_timestamp() ELSE coalesce(since, began) END;
+	IF NOT s.is_copying THEN
+		patience := patience - (clock_timestamp() - looked);
+	END IF;
+	looked := clock_timestamp();
 	IF s.has_left AND (wish IS NULL AND s.request IS NULL OR wish = 'resync' AND is_done) THEN
 		RAISE object_not_in_prerequisite_state USING MESSAGE = 'this node has left its source',
 			HINT = 'CALL qdrant_admin.resync() follows it again.';
@@ -335,7 +339,7 @@ BEGIN
 		RAISE system_error USING MESSAGE = concat_ws(': ', 'this node still follows its source', s.problem);
 	ELSIF is_done AND wish = 'leave' AND s.problem IS NOT NULL THEN
 		RAISE WARNING '%', s.problem;
-	ELSIF NOT is_done AND clock_timestamp() - since > patience THEN
+	ELSIF NOT is_done AND patience < interval '0' THEN
 		RAISE system_error USING MESSAGE = CASE WHEN wish IS NOT NULL THEN 'vecextd has not taken the request yet'
 			ELSE concat_ws(': ', 'the tables are still behind their source', s.problem) END;
 	ELSIF NOT is_done AND (wish IS NULL OR s.is_copying) AND s.problem IS DISTINCT FROM told AND s.problem IS NOT NULL THEN
@@ -349,7 +353,7 @@ CREATE PROCEDURE await_follower(wish text, patience interval) LANGUAGE plpgsql A
 DECLARE
 	began pg_catalog.timestamptz := pg_catalog.clock_timestamp();
 	number bigint;
-	since pg_catalog.timestamptz;
+	looked pg_catalog.timestamptz := began;
 	told pg_catalog.text;
 	is_done boolean;
 BEGIN
@@ -357,7 +361,7 @@ BEGIN
 	number := qdrant_admin.ask_follower(wish);
 	LOOP
 		COMMIT;
-		CALL qdrant_admin.look_at_follower(wish, number, began, patience, since, told, is_done);
+		CALL qdrant_admin.look_at_follower(wish, number, began, patience, looked, told, is_done);
 		EXIT WHEN is_done;
 		PERFORM pg_catalog.pg_sleep(0.05);
 	END LOOP;

@@ -2,6 +2,7 @@
 
 import os
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import psycopg
@@ -122,6 +123,15 @@ def test_only_a_requested_resync_empties_a_table(source, node, app, sql):
     turns_red(node, "would delete 100 of the 100 rows of public.posts", "resync()")
     wait_until(lambda: not source.slots(), "the end of the slot")
     same(sql.one("SELECT count(body) FROM posts"), 100)
+    with ThreadPoolExecutor() as pool:
+        waiting = pool.submit(Session(node).refuses, "58000", "CALL qdrant_admin.wait_for_source('1 s')", "behind")
+
+        def copy_again():
+            sql("SELECT pg_sleep(0.1); UPDATE qdrant_storage.source SET is_copying = true")
+            return waiting.done()
+
+        wait_until(copy_again, "the end of a wait during repeated copies")
+    waiting.result()
     sql("CALL qdrant_admin.resync()")
     require_equal(source, node)
 
