@@ -126,9 +126,16 @@ def migrate(source, draw):
     return statements
 
 
+def takes_sessions(node):
+    with contextlib.suppress(psycopg.OperationalError), psycopg.connect(node.conninfo):
+        return True
+    return False
+
+
 def crash_own_server(node):
+    """/readyz may not have noticed the crash yet."""
     os.kill(server := node.postgres_pid(), signal.SIGQUIT)
-    wait_until(lambda: node.postgres_pid() not in (None, server), "a new PostgreSQL")
+    wait_until(lambda: node.postgres_pid() not in (None, server) and takes_sessions(node), "a new PostgreSQL")
     node.wait_ready()
 
 
