@@ -23,7 +23,7 @@ bool reads_several_shards(const Query *query);
 /* For get_relation_info_hook. The first shard of a union adds the marks of all. */
 void mark_rows_of_shards(PlannerInfo *root, const RelOptInfo *rel);
 
-/* Its place in the range table, or 0. */
+/* The place in the range table of the query's only item in FROM, or 0 if it has another FROM. */
 int only_source(const Query *query);
 
 } /* namespace vecext::foreign */

@@ -66,7 +66,7 @@ ROWS = "SELECT id, grp, {d} AS d FROM items WHERE ({filter})"
 SORTED = ROWS + " ORDER BY d {direction}"
 WINDOW = "FROM items WHERE ({filter}) WINDOW w AS (ORDER BY {d} {direction})"
 JOINED = "SELECT id, grp, {d} AS d FROM items JOIN groups USING (grp) WHERE ({filter}) AND region < 3"
-# PostgreSQL turns these into inner joins, and leaves a placeholder in the conditions of groups.
+# PostgreSQL turns these into inner joins, and leaves a PlaceHolderVar in the conditions of the table `groups`.
 OUTER_JOINED = [
     f"SELECT id, grp, {{d}} AS d FROM items LEFT JOIN {groups} WHERE ({{filter}}) AND area < 2"
     for groups in (
