@@ -21,11 +21,20 @@ namespace vecext::foreign {
 
 namespace {
 
-/* vecextd gives the union this name (cluster/collection/catalog/catalog_views.cpp). */
+/* vecextd gives the union this name (cluster/collection/catalog/catalog_views.cpp). Any user can do so too. So each
+ * branch must name a table itself: below a view, the right to lock would be checked for that view's owner. */
 bool is_union_of_shards(const RangeTblEntry *entry)
 {
-	return entry->rtekind == RTE_SUBQUERY && entry->subquery->setOperations &&
-		   strcmp(entry->eref->aliasname, "read_only_points") == 0;
+	if (entry->rtekind != RTE_SUBQUERY || !entry->subquery->setOperations ||
+		strcmp(entry->eref->aliasname, "read_only_points") != 0)
+		return false;
+	for (int i = 0; i < list_length(entry->subquery->rtable); i++) {
+		const Query *branch = list_nth_node(RangeTblEntry, entry->subquery->rtable, i)->subquery;
+		const int source = branch ? only_source(branch) : 0;
+		if (source == 0 || rt_fetch(source, branch->rtable)->rtekind != RTE_RELATION)
+			return false;
+	}
+	return true;
 }
 
 void require_row_locks(Query *query, RangeTblEntry *table)

@@ -208,6 +208,19 @@ def test_for_update_locks_the_points_of_several_shards(node):
     same(holder(f"SELECT id::text FROM qdrant.locked {NEAREST} FOR UPDATE"), [("5",)])
 
 
+def test_a_reader_gains_no_locks_by_a_union_of_views(node):
+    reader, other = Session(node), Session(node)
+    reader.create("shown")
+    reader(upsert_points("qdrant.shown", range(3), 0))
+    reader("CREATE ROLE onlooker; GRANT USAGE ON SCHEMA qdrant TO onlooker; GRANT SELECT ON qdrant.shown TO onlooker")
+    twice = "SELECT payload FROM qdrant.shown UNION ALL SELECT payload FROM qdrant.shown"
+    reader(f"SET ROLE onlooker; CREATE TEMP VIEW twice AS SELECT * FROM ({twice}) read_only_points")
+    reader("BEGIN")
+    same(len(reader("SELECT * FROM twice FOR UPDATE")), 6)
+    same(len(other("SELECT id::text FROM qdrant.shown FOR UPDATE SKIP LOCKED")), 3)
+    reader("ROLLBACK")
+
+
 def test_random_locking_statements_do_the_same_on_one_shard_and_on_several(node, seeds):
     """A rival makes each statement wait and check its rows again. Then its rows and its locks are compared."""
     sql, rival = Session(node), Session(node)
