@@ -5,6 +5,7 @@
 
 extern "C" {
 #include "access/sysattr.h"
+#include "catalog/namespace.h"
 #include "catalog/pg_type.h"
 #include "nodes/makefuncs.h"
 #include "optimizer/planner.h"
@@ -13,6 +14,7 @@ extern "C" {
 #include "parser/parse_relation.h"
 #include "parser/parsetree.h"
 #include "storage/lmgr.h"
+#include "utils/lsyscache.h"
 }
 
 #include <algorithm>
@@ -22,16 +24,18 @@ namespace vecext::foreign {
 namespace {
 
 /* vecextd gives the union this name (cluster/collection/catalog/catalog_views.cpp). Any user can do so too. So each
- * branch must name a table itself: below a view, the right to lock would be checked for that view's owner. */
+ * branch must itself name a table of vecextd: below a view, the right to lock would be checked for that view's owner. */
 bool is_union_of_shards(const RangeTblEntry *entry)
 {
 	if (entry->rtekind != RTE_SUBQUERY || !entry->subquery->setOperations ||
 		strcmp(entry->eref->aliasname, "read_only_points") != 0)
 		return false;
+	const Oid storage = get_namespace_oid("qdrant_storage", true);
 	for (int i = 0; i < list_length(entry->subquery->rtable); i++) {
 		const Query *branch = list_nth_node(RangeTblEntry, entry->subquery->rtable, i)->subquery;
 		const int source = branch ? only_source(branch) : 0;
-		if (source == 0 || rt_fetch(source, branch->rtable)->rtekind != RTE_RELATION)
+		const RangeTblEntry *table = source ? rt_fetch(source, branch->rtable) : nullptr;
+		if (!table || table->rtekind != RTE_RELATION || get_rel_namespace(table->relid) != storage)
 			return false;
 	}
 	return true;
@@ -60,31 +64,31 @@ List *tables_of_union(const PlannerInfo *root, Index parent)
 	return tables;
 }
 
-template <class Value> Value *with_room_in_front(const Value *values, int count, int room)
+template <class Value> Value *with_one_more(const Value *values, int count, Value last)
 {
-	auto *longer = palloc0_array(Value, room + count);
-	std::copy_n(values, count, longer + room);
+	auto *longer = palloc_array(Value, count + 1);
+	*std::copy_n(values, count, longer) = last;
 	return longer;
 }
 
-/* A subquery has no system columns. The planner translates them to those of each branch, once they have a place. */
-void allow_system_columns(RelOptInfo *rel)
+/* A union has no system columns. So it gets an ordinary one, which stands for the system column of each table. The
+ * executor finds the row of a mark by its name. */
+void add_junk_column(PlannerInfo *root, RelOptInfo *shards, const List *tables, AttrNumber system, Oid type, char *name)
 {
-	constexpr AttrNumber kFirst = FirstLowInvalidHeapAttributeNumber + 1;
-	const int count = rel->max_attr - rel->min_attr + 1, room = rel->min_attr - kFirst;
-	rel->attr_needed = with_room_in_front(rel->attr_needed, count, room);
-	rel->attr_widths = with_room_in_front(rel->attr_widths, count, room);
-	rel->min_attr = kFirst;
-}
-
-/* The executor finds the row of a mark by the names of these columns. */
-void add_junk_column(PlannerInfo *root, RelOptInfo *rel, AttrNumber column, Oid type, char *name)
-{
-	Var *var = makeVar(static_cast<int>(rel->relid), column, type, -1, InvalidOid, 0);
+	for (int i = 0; i < list_length(tables); i++) {
+		List *&columns = root->append_rel_array[list_nth_int(tables, i)]->translated_vars;
+		columns = lappend(columns, makeVar(list_nth_int(tables, i), system, type, -1, InvalidOid, 0));
+	}
+	Alias *names = planner_rt_fetch(shards->relid, root)->eref;
+	names->colnames = lappend(names->colnames, makeString(name));
+	const int count = shards->max_attr - shards->min_attr + 1;
+	shards->attr_needed = with_one_more(shards->attr_needed, count, bms_make_singleton(0));
+	shards->attr_widths = with_one_more(shards->attr_widths, count, 0);
+	Var *var = makeVar(static_cast<int>(shards->relid), ++shards->max_attr, type, -1, InvalidOid, 0);
+	Assert(var->varattno == list_length(names->colnames));
 	const auto place = static_cast<AttrNumber>(list_length(root->processed_tlist) + 1);
 	root->processed_tlist = lappend(root->processed_tlist, makeTargetEntry(&var->xpr, place, name, true));
-	rel->reltarget->exprs = lappend(rel->reltarget->exprs, copyObjectImpl(var));
-	rel->attr_needed[column - rel->min_attr] = bms_make_singleton(0);
+	shards->reltarget->exprs = lappend(shards->reltarget->exprs, copyObjectImpl(var));
 }
 
 } /* namespace */
@@ -142,9 +146,8 @@ void mark_rows_of_shards(PlannerInfo *root, const RelOptInfo *rel)
 	}
 	mark->isParent = true;
 	RelOptInfo *shards = root->simple_rel_array[parent];
-	allow_system_columns(shards);
-	add_junk_column(root, shards, SelfItemPointerAttributeNumber, TIDOID, psprintf("ctid%u", mark->rowmarkId));
-	add_junk_column(root, shards, TableOidAttributeNumber, OIDOID, psprintf("tableoid%u", mark->rowmarkId));
+	add_junk_column(root, shards, tables, SelfItemPointerAttributeNumber, TIDOID, psprintf("ctid%u", mark->rowmarkId));
+	add_junk_column(root, shards, tables, TableOidAttributeNumber, OIDOID, psprintf("tableoid%u", mark->rowmarkId));
 }
 
 } /* namespace vecext::foreign */
