@@ -189,7 +189,7 @@ bool Driver::write_next(Client &client, Member &own)
 {
 	bool is_first = false;
 	client.unlocked([&] { is_first = own.await_turn(client.deadline); });
-	client.has_written = client.has_written || own.has_failed_in_group;
+	client.has_written = client.has_written || own.is_repeated;
 	if (!is_first)
 		return false;
 	if (storage_->adds_data(own.request.operation) &&

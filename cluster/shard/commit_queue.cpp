@@ -71,7 +71,7 @@ CommitQueue::Group CommitQueue::Member::gather(const std::function<bool(const Me
 	const std::lock_guard lock(queue_.mutex_);
 	assert(queue_.writer_ == this && group_.empty());
 	const auto can_share = [](const Member &member) {
-		return !member.ids_.empty() && !member.has_failed_in_group && !member.call.deadline.is_over();
+		return !member.ids_.empty() && !member.is_repeated && !member.call.deadline.is_over();
 	};
 	group_ = {this};
 	while (!queue_.waiting_.empty() && group_.size() < kMostMembers && can_share(*this)) {
@@ -104,7 +104,7 @@ void CommitQueue::Member::release_group()
 	for (; group_.size() > 1; group_.pop_back()) {
 		Member &member = *group_.back();
 		if (!member.outcome.operation) {
-			has_failed_in_group = member.has_failed_in_group = true;
+			is_repeated = member.is_repeated = true;
 			queue_.waiting_.push_front(&member);
 		}
 		member.is_gathered_ = false;

@@ -44,7 +44,7 @@ public:
 		const UpdateRequest &request;
 		const LeaderCall &call;
 		UpdateOutcome outcome;
-		bool has_failed_in_group = false; /* it goes alone from then on; that group may have been committed */
+		bool is_repeated = false; /* it then goes alone; its earlier group may have been committed */
 
 	private:
 		/* With the mutex held. */

@@ -47,14 +47,14 @@ UpdateOutcome LocalShard::update(const ShardSchema &schema, const model::UpdateO
 	UpdateOutcome outcome;
 	constexpr std::chrono::milliseconds kFirstPatience{400}, kMostPatience{3200};
 	std::chrono::milliseconds next_patience{0};
-	bool is_repeated = false;
+	bool has_tried = false;
 	const auto attempt = [&] {
 		const auto patience =
 			std::min(next_patience, std::chrono::floor<std::chrono::milliseconds>(begin_until - Time::clock::now()));
 		if (model::selects_by_filter(operation))
 			next_patience = std::clamp(2 * next_patience, kFirstPatience, kMostPatience);
 		CommitQueue::Member own(queue_, request, call);
-		own.has_failed_in_group = std::exchange(is_repeated, true); /* it then goes alone, and locks its points first */
+		own.is_repeated = std::exchange(has_tried, true); /* it then goes alone, and locks its points first */
 		while (!own.outcome.operation && own.await_turn(begin_until)) {
 			const std::unique_lock lock(writing_, begin_until);
 			if (!lock)
@@ -96,7 +96,7 @@ void LocalShard::commit(const ShardSchema &schema, CommitQueue::Group group, std
 				isolation = postgres::Isolation::kRepeatableRead;
 		}
 		try {
-			if (group.front()->has_failed_in_group)
+			if (group.front()->is_repeated)
 				record_under_locks(schema, group, changes, patience);
 			else
 				record_at_once(changes, isolation);

@@ -283,9 +283,9 @@ inline bool holds_lock(Oid relation, LOCKMODE least)
 inline bool is_empty_list(const auto *head)
 {
 #if PG_VERSION_NUM >= 160000
-	return head->head.next == nullptr || head->head.next == &head->head;
+	return dlist_is_empty(head);
 #else
-	return head->next == head;
+	return SHMQueueEmpty(head);
 #endif
 }
 

@@ -15,7 +15,7 @@ server_suites=(regress pgtap alias compare_postgres extension_upgrade filtered_s
 	vecquery)
 [ -z "${SERVER_SUITES:-}" ] || read -ra server_suites <<<"$SERVER_SUITES"
 sidecar_suites=(compare_qdrant server_manual sidecar_backup sidecar_crash cluster_replicas cluster_sql cluster_sql_faults
-	attached_tables)
+	cluster_sql_commits attached_tables)
 
 # cached_postgresql NAME KEY COMMAND...: like cached, where the server's user can read. Sets prefix.
 cached_postgresql() {

@@ -290,12 +290,19 @@ def test_an_abandoned_update_never_overwrites_a_later_write_through_the_view(sin
     draw = random.Random(FIRST_SEED)
     with psycopg.connect(single.conninfo, autocommit=True) as later, psycopg.connect(single.conninfo) as holder:
         for turn in range(6):
-            ids = [next(IDS) for _ in range(8)]
+            ids = draw.sample([next(IDS) for _ in range(8)], 8)
+            cut = draw.randrange(2, 8)
             same(upsert(single, ids, {}).status, 200)
             holder.execute(f"UPDATE qdrant.impatient SET payload = payload WHERE id = {ids[0]}")
-            for abandoned in [ids] if turn % 2 else [ids[:2], ids[1:]]:
+            for abandoned in [ids] if turn % 2 else [ids[:cut], ids[cut - 1 :]]:
+                requests = (
+                    ("PUT", "points", points(abandoned, {"by": "api"})),
+                    ("POST", "points/payload", {"payload": {"by": "api"}, "points": abandoned}),
+                    ("PUT", "points/payload", {"payload": {"by": "api"}, "filter": {"must": [{"has_id": abandoned}]}}),
+                )
+                method, route, body = draw.choice(requests)
                 with contextlib.closing(single.connect()) as connection:
-                    connection.request("PUT", f"{PATH}/points", json.dumps(points(abandoned, {"by": "api"})))
+                    connection.request(method, f"{PATH}/{route}", json.dumps(body))
                     time.sleep(0.2 + draw.random() / 5)
             later.execute(f"INSERT INTO qdrant.impatient (id, payload) SELECT unnest(ARRAY{ids[1:]}), '{{}}'")
             holder.commit()
