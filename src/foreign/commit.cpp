@@ -303,6 +303,21 @@ void want_written_points(SentRows sent, bool relies_on_reads)
 	});
 }
 
+/* The node's transaction then counts as their reader too, so it meets a rival that commits during this COMMIT. If it
+ * did so for a view that this transaction has written, the two would conflict. */
+void want_read_views(const List *views, bool writes_own_node)
+{
+	List *others = list_copy(views);
+	for (const WriteTarget *target : all_write_targets())
+		if (const Oid view = views != NIL ? view_named_as(target->remote) : InvalidOid; list_member_oid(views, view)) {
+			want_as_read(target->remote);
+			others = list_delete_oid(others, view);
+		}
+	for (int i = 0; writes_own_node && i < list_length(others); i++)
+		if (const auto table = collection_of_view(list_nth_oid(others, i)); table && !has_written_own_tables(*table))
+			want_as_read(*table);
+}
+
 struct SnapshotCheck {
 	const WriteTarget *target;
 	std::span<const IdBytes> ids;
@@ -383,13 +398,12 @@ void reserve_check_and_send()
 	const std::span<const SnapshotCheck> snapshot = snapshot_checks(sent);
 	const bool relies_on_reads = has_locks || !snapshot.empty() || has_late_points || serial_scans() > 0;
 	const List *views_read = IsolationIsSerializable() ? views_read_serially() : NIL;
+	const bool writes_own_node = IsolationIsSerializable() && has_target_with(is_on_own_node);
 	int batches = 0;
 	for_each_batch(sent, [&](const WriteTarget &, std::string_view) { batches++; });
 	if (batches > 1 || relies_on_reads || IsolationIsSerializable()) {
 		want_turns_of_reads();
-		for (const WriteTarget *target : all_write_targets())
-			if (views_read != NIL && list_member_oid(views_read, view_named_as(target->remote)))
-				want_as_read(target->remote);
+		want_read_views(views_read, writes_own_node);
 		want_written_points(sent, relies_on_reads);
 		take_reservations();
 	}
@@ -397,6 +411,8 @@ void reserve_check_and_send()
 	for (const SnapshotCheck &check : snapshot)
 		run_while_reserved([&] { check_snapshot(check); });
 	check_overwritten_points();
+	if (writes_own_node || views_read != NIL)
+		refuse_overwritten_reads();
 	declare_reads_of_views(views_read);
 	declare_serial_reads();
 	repeat_serial_reads();

@@ -61,15 +61,20 @@ bool collect_tables(Node *node, void *context)
 	return node && pg::walk_expression(node, collect_tables, context);
 }
 
-OwnView own_view_of(const RemoteTable &table)
+OwnView own_view(Oid oid)
 {
-	OwnView view = {view_named_as(table)};
+	OwnView view = {oid};
 	if (Relation relation = OidIsValid(view.oid) ? try_relation_open(view.oid, AccessShareLock) : nullptr) {
 		view.owner = relation->rd_rel->relowner;
 		collect_tables(reinterpret_cast<Node *>(get_view_query(relation)), &view);
 		relation_close(relation, AccessShareLock);
 	}
 	return view;
+}
+
+OwnView own_view_of(const RemoteTable &table)
+{
+	return own_view(view_named_as(table));
 }
 
 [[noreturn]] void refuse_read(const RemoteTable &table, const OwnView &view, const char *reader, const char *writer)
@@ -94,6 +99,19 @@ List *tables_in_snapshot(const RemoteTable &table, const List *views_read)
 {
 	const OwnView view = own_view_of(table);
 	return (!view.is_of_peer || list_member_oid(views_read, view.oid)) && view.is_of(table) ? view.tables : NIL;
+}
+
+bool is_on_own_node(const RemoteTable &table)
+{
+	const OwnView view = own_view_of(table);
+	return !view.is_of_peer && view.is_of(table);
+}
+
+std::optional<RemoteTable> collection_of_view(Oid view)
+{
+	const char *name = get_rel_name(view);
+	const std::optional<Endpoint> own = name ? own_endpoint(own_view(view).owner) : std::nullopt;
+	return own && description_of({*own, name}) ? std::optional<RemoteTable>({*own, name}) : std::nullopt;
 }
 
 bool has_written_own_tables(const RemoteTable &table)

@@ -171,12 +171,16 @@ List *views_read_serially()
 	return views;
 }
 
-void declare_reads_of_views(const List *views)
+void refuse_overwritten_reads()
 {
-	if (views != NIL && has_overwritten_read())
+	if (has_overwritten_read())
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("could not serialize access due to a concurrent change of rows that were read"),
 						errhint("The transaction might succeed if retried.")));
+}
+
+void declare_reads_of_views(const List *views)
+{
 	for (int i = 0; i < list_length(views); i++)
 		declare_touch_at(list_nth_oid(views, i), Touch::kRead, {.is_all = true});
 }

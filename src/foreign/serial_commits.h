@@ -40,8 +40,11 @@ void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, co
 /* The Oids of a node's views whose tables this SERIALIZABLE transaction has read. */
 List *views_read_serially();
 
-/* Before the other declarations of a COMMIT that sends rows. PostgreSQL knows the reads of those views, but another
- * transaction makes the writes. So each counts as a read of all points, and any overwritten read raises 40001. */
+/* Before the other declarations of a COMMIT that sends rows. PostgreSQL knows the reads of tables and views, but another
+ * transaction makes the writes. It would miss a cycle through both, so any overwritten read raises 40001. */
+void refuse_overwritten_reads();
+
+/* Each counts as a read of all points. */
 void declare_reads_of_views(const List *views);
 
 } /* namespace vecext::foreign */

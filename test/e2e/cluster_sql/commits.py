@@ -213,12 +213,15 @@ def test_a_reader_gains_no_locks_by_a_union_of_views(node):
     reader.create("shown")
     reader(upsert_points("qdrant.shown", range(3), 0))
     reader("CREATE ROLE onlooker; GRANT USAGE ON SCHEMA qdrant TO onlooker; GRANT SELECT ON qdrant.shown TO onlooker")
-    twice = "SELECT payload FROM qdrant.shown UNION ALL SELECT payload FROM qdrant.shown"
-    reader(f"SET ROLE onlooker; CREATE TEMP VIEW twice AS SELECT * FROM ({twice}) read_only_points")
-    reader("BEGIN")
-    same(len(reader("SELECT * FROM twice FOR UPDATE")), 6)
-    same(len(other("SELECT id::text FROM qdrant.shown FOR UPDATE SKIP LOCKED")), 3)
-    reader("ROLLBACK")
+    reader("SET ROLE onlooker; CREATE TEMP VIEW shown AS TABLE qdrant.shown")
+    reader("CREATE TEMP TABLE copied AS TABLE shown")
+    sources = ("qdrant.shown", "shown", "(TABLE qdrant.shown) s", "copied")
+    for branches in itertools.product(sources, repeat=2):
+        union = " UNION ALL ".join(f"SELECT payload FROM {source}" for source in branches)
+        reader(f"BEGIN; CREATE TEMP VIEW twice AS SELECT to_jsonb(read_only_points) FROM ({union}) read_only_points")
+        same(reader("TABLE twice FOR UPDATE"), [({"payload": {"n": 0}},)] * 6, union)
+        same(len(other("SELECT id::text FROM qdrant.shown FOR UPDATE SKIP LOCKED")), 3, union)
+        reader("ROLLBACK")
 
 
 def test_random_locking_statements_do_the_same_on_one_shard_and_on_several(node, seeds):
@@ -242,12 +245,18 @@ def test_random_locking_statements_do_the_same_on_one_shard_and_on_several(node,
         "SELECT q.id::text, payload FROM picks LEFT JOIN qdrant.{0} q USING (id) FOR UPDATE OF picks",
         "UPDATE picks SET n = n + 1 FROM qdrant.{0} q WHERE q.id = picks.id RETURNING q.id::text, payload",
         "SELECT id::text, payload FROM {0}_point({1})",
+        f"{rows} {NEAREST} FOR UPDATE SKIP LOCKED",
+        f"{rows} WHERE id = NULL FOR UPDATE",
+        "SELECT q.id::text, payload FROM picks LEFT JOIN qdrant.{0} q ON false FOR UPDATE OF picks",
+        "UPDATE picks SET n = 1 FROM qdrant.{0} q WHERE q.id = picks.id AND false RETURNING payload",
+        "SELECT q.id::text, to_jsonb(q) - 'version' FROM qdrant.{0} q JOIN picks USING (id) FOR UPDATE",
     )
     changes = (ADD.format("qdrant.{0}", "{1}, 7"), "DELETE FROM qdrant.{0} WHERE id = {1}", "UPDATE picks SET n = 0")
 
     def outcome(name, statement, change, picked):
         sql(f"{upsert_points(f'qdrant.{name}', range(8), 0)}; DELETE FROM picks")
         sql(f"INSERT INTO picks SELECT i::point_id, 0 FROM unnest(ARRAY{picked}) i")
+        sql(f"EXPLAIN VERBOSE {statement.format(name, picked[0])}")
         rival(f"BEGIN; {change.format(name, picked[0])}")
         sql("BEGIN")
         waiting = pool.submit(sql, statement.format(name, picked[0]))
@@ -454,7 +463,7 @@ def serial_steps(draw, own, banks):
 def run_serial_step(sql, schemas, step, value):
     """`schemas` has that of the reads, and that of the writes."""
     kind, bank, points = step
-    schema = schemas[kind == "write"]
+    schema = schemas[kind == "write"].replace("qdrant", "banks" if bank == "own" else "qdrant")
     if kind == "write":
         row = f"{points}, %s, '[{points + 1},0,0,0]'"
         return sql(f"INSERT INTO {schema}.{bank} (id, payload, vector) VALUES ({row})", Jsonb({"n": value}))
@@ -480,7 +489,7 @@ def explains(order, stored, steps, results):
     return True
 
 
-def interleave(draw, sessions, schemas, steps):
+def interleave(draw, sessions, schemas, steps, racing=0.4):
     """Returns what each committed transaction has read. Some commit at the same moment."""
     results, turns = {own: [] for own in steps}, [own for own in steps for _ in range(len(steps[own]) + 1)]
 
@@ -499,7 +508,7 @@ def interleave(draw, sessions, schemas, steps):
     for sql in sessions:
         sql("BEGIN ISOLATION LEVEL SERIALIZABLE")
     draw.shuffle(turns)
-    late = {own for own in steps if draw.random() < 0.4}
+    late = {own for own in steps if draw.random() < racing}
     for own in turns:
         if own in results and not (own in late and len(results[own]) == len(steps[own])):
             take_turn(own)
@@ -539,6 +548,22 @@ def test_reads_through_a_view_guard_writes_through_foreign_tables(servers, pair)
         pair[1](f"{upsert_points(f'qdrant.{other}', [7], 1)}; COMMIT")
         pair[0](upsert_points(f"banks.{own}", [2], 1))
         pair[0].refuses("40001", "COMMIT")
+
+
+def test_a_rival_during_the_commit_of_a_views_reader_hides_no_skew(servers, pair, seeds):
+    """The reader of one collection's view writes the other's foreign table. Many rows make its COMMIT long."""
+    (mixed, viewer), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    for seed, turn in itertools.product(seeds, range(10)):
+        open_accounts(servers[0])
+        mixed(f"{begin}; TABLE qdrant.east; {upsert_points('banks.west', range(1000), 1)}")
+        viewer(f"{begin}; SELECT FROM qdrant.west WHERE id = 1")
+        with ThreadPoolExecutor() as pool:
+            first = pool.submit(mixed, "COMMIT")
+            time.sleep(random.Random(f"{seed} {turn}").random() / 40)
+            second = pool.submit(viewer, f"{ADD.format('qdrant.east', 1)}; COMMIT")
+        errors = {error.sqlstate for commit in (first, second) if (error := commit.exception())}
+        same(errors, {"40001"}, f"seed {seed}, turn {turn}")
+        viewer("ROLLBACK")
 
 
 def test_a_written_id_is_still_read_under_other_shard_keys(peers):
@@ -871,29 +896,30 @@ def test_of_two_searches_that_each_add_a_nearer_point_one_commits(servers, pair)
 def test_random_transactions_over_a_collection_and_own_tables_have_an_order(servers, seeds):
     """They share a database. Each has a point and a row of its own to write."""
     sessions = [Session(servers[0]) for _ in range(3)]
-    sessions[0](
-        "CREATE TABLE banks.own (id int, payload jsonb, vector vector(4)); CREATE VIEW again.own AS TABLE banks.own"
-    )
+    sessions[0]("CREATE TABLE banks.own (id int, payload jsonb, vector vector(4))")
+    sessions[0]("CREATE VIEW again.own AS TABLE banks.own")
     for seed, turn in itertools.product(seeds, range(30)):
         draw = random.Random(f"{seed} {turn}")
         open_accounts(servers[0], with_vectors=True)
         sessions[0]("TRUNCATE banks.own")
-        schemas = [[draw.choice(WAYS[1:])] * 2 for _ in sessions]
+        schemas = [[draw.choice(WAYS)] * 2 for _ in sessions]
         steps = {own: serial_steps(draw, own, ["east", "own"]) for own in range(len(sessions))}
-        results = interleave(draw, sessions, schemas, steps)
+        has_view_of_node = len(servers) == 1 and ["qdrant"] * 2 in schemas  # a race with it is a documented limit
+        results = interleave(draw, sessions, schemas, steps, racing=0 if has_view_of_node else 0.4)
         case = f"seed {seed}, turn {turn}: {schemas} ran {steps}, and committed {results}"
         stored = {"east": dict.fromkeys(range(6), 0), "own": {}}
         assert any(explains(order, stored, steps, results) for order in itertools.permutations(results)), case
 
 
 def test_only_a_shared_point_orders_transactions_that_use_an_own_table(servers):
+    """A node's views have readers that the wrapper cannot know. So any write there needs its reads unchanged."""
     (late, other), begin = [Session(servers[0]) for _ in range(2)], "BEGIN ISOLATION LEVEL SERIALIZABLE"
     late("CREATE TABLE banks.settings AS SELECT 0 AS n")
     read, insert = "SELECT FROM {}.east WHERE id = {}", "INSERT INTO {}.east (id) VALUES ({})"
     for theirs, ours, point in itertools.product((read, insert), (read, insert), (1, 2)):
         late(f"{begin}; TABLE banks.settings")
         other(f"{begin}; UPDATE banks.settings SET n = n + 1; {theirs.format('again', 1)}; COMMIT")
-        if point == 1 and insert in (theirs, ours):
+        if (point == 1 and insert in (theirs, ours)) or (len(servers) == 1 and ours == insert):
             late.refuses("40001", f"{ours.format('banks', point)}; COMMIT")
             late("ROLLBACK")
         else:
