@@ -2,6 +2,7 @@
  * rescorer.cpp: see rescorer.h.
  */
 #include <algorithm>
+#include <functional>
 
 #include "candidates/rescorer.h"
 
@@ -64,6 +65,7 @@ void Rescorer::begin(CandidateSource *source, LateRows late_rows)
 	waiting_.init(source->arena, 0);
 	ready_.init(source->arena, 0);
 	intervals_.init(source->arena, 0);
+	gone_ahead_.init(source->arena, 0);
 }
 
 bool Rescorer::resume(Demand demand)
@@ -85,7 +87,7 @@ bool Rescorer::resume(Demand demand)
 
 bool Rescorer::next(uint64 missing, Candidate *row)
 {
-	while (consumed() < end_.quota) {
+	while (is_within_quota()) {
 		CHECK_FOR_INTERRUPTS();
 		if (is_settled()) {
 			if (take(row))
@@ -97,6 +99,20 @@ bool Rescorer::next(uint64 missing, Candidate *row)
 		}
 	}
 	return false;
+}
+
+/* A quota counts ranks. Wide bounds let many rows be refined before the first is settled, so a gone row counts only
+ * once the order has reached its estimate. */
+bool Rescorer::is_within_quota()
+{
+	const auto is_reached = [&](double estimate) {
+		return (waiting_.empty() || estimate <= waiting_[0].lower) && (ready_.empty() || estimate <= ready_[0].lower);
+	};
+	for (; !gone_ahead_.empty() && is_reached(gone_ahead_[0]); gone_++) {
+		std::ranges::pop_heap(gone_ahead_, std::greater());
+		gone_ahead_.pop_back();
+	}
+	return consumed() < end_.quota;
 }
 
 /* Whether no other candidate can come before the nearest that is ready. One without a bound may be NULL. */
@@ -121,8 +137,9 @@ bool Rescorer::refine_next(uint64 missing, double *lower)
 	prefetched_ -= prefetched_ > 0;
 	refined_ += is_bound;
 	Candidate row = pop_candidate(waiting_);
-	if (is_bound && !source_->refine(row)) {
-		gone_++;
+	if (const double estimate = row.upper_bound().value; is_bound && !source_->refine(row)) {
+		gone_ahead_.push_back(estimate);
+		std::ranges::push_heap(gone_ahead_, std::greater());
 		return false;
 	}
 	*lower = row.lower;

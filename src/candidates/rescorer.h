@@ -40,6 +40,7 @@ private:
 		double lower, upper;
 	};
 
+	bool is_within_quota();
 	bool is_settled() const;
 	bool refine_next(uint64 missing, double *lower);
 	void refine_first();
@@ -50,9 +51,10 @@ private:
 	CandidateSource *source_ = nullptr;
 	LateRows late_rows_ = LateRows::kDrop;
 	BatchEnd end_;
-	ArenaVector<Candidate> waiting_;                             /* a min-heap, as the source gave them */
-	ArenaVector<Candidate> ready_;                               /* a min-heap, none with Precision::kBound */
-	ArenaVector<Interval> intervals_;                            /* of the rows returned, ascending */
+	ArenaVector<Candidate> waiting_;  /* a min-heap, as the source gave them */
+	ArenaVector<Candidate> ready_;    /* a min-heap, none with Precision::kBound */
+	ArenaVector<Interval> intervals_; /* of the rows returned, ascending */
+	ArenaVector<double> gone_ahead_;  /* a min-heap of the estimates of gone rows that the order has not reached */
 	Distance farthest_ = {-kInfinity, DistanceRank::kNullFirst}; /* of the rows returned */
 	uint64 returned_ = 0, refined_ = 0, gone_ = 0;
 	uint32 prefetched_ = 0; /* the next so many of waiting_ */

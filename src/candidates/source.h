@@ -39,7 +39,7 @@ struct Demand {
 	uint32 look_ahead = 1; /* an approximate source should look at so many entries for each of the k rows */
 
 	/* The rescorer sets these. */
-	uint64 consumed = 0;              /* candidates that it has returned, or found gone */
+	uint64 consumed = 0;              /* candidates that it has returned, or passed as gone */
 	Distance nearest = kLastDistance; /* of the candidates that it still holds */
 };
 

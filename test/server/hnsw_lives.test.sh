@@ -23,6 +23,8 @@ seeds+=" inverted:5003"
 if in_long_run "fresh lives, with large tables, real embeddings and targets of recall"; then
 	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)
 	for seed in $(seq "${SEED:-1}" $((${SEED:-1} + $(scaled 2) - 1))); do seeds+=" hnsw:$seed inverted:$seed"; done
+	# Codes cannot order the far queries of these large tables. In 12005, invisible rows also use up a quota.
+	seeds+=" 12002 12005"
 	require_embeddings
 fi
 read -ra lives <<<"${LIVES:-$seeds}"

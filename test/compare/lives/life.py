@@ -28,6 +28,7 @@ class Life:
         self.values = self.vectors.values.copy()
         self.is_live = np.zeros(len(self.values), bool)
         self.arrived = 0
+        self.snapshot: psycopg.Connection | None = None  # of another session
         self.disturbed = np.empty(0, int)  # the rows that the last local event happened around
         self.metric, self.operator, _ = choices.pick("metric", [d for d in FLOAT_DISTANCES if d[0] != "l1"])
         self.draw_settings(is_long)
@@ -59,7 +60,18 @@ class Life:
         self.run("; ".join(self.session))
 
     def close(self) -> None:
+        self.end_snapshot()
         self.connection.close()
+
+    def begin_snapshot(self) -> None:
+        self.snapshot = psycopg.connect(autocommit=True)
+        self.snapshot.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")
+
+    def end_snapshot(self) -> None:
+        if self.snapshot:
+            self.snapshot.rollback()  # a closed session would keep it a moment longer
+            self.snapshot.close()
+            self.snapshot = None
 
     def run(self, statement: str, *parameters: Any) -> list[Any]:
         cursor = self.connection.execute(statement.encode(), parameters or None)
@@ -156,6 +168,8 @@ class Life:
         self.run(f"DO 'BEGIN FOR i IN 1..{times} LOOP {update}; COMMIT; END LOOP; END'")
 
     def delete_anywhere(self) -> None:
+        """A snapshot keeps searches from marking the rows as dead, until the judge ends it."""
+        self.begin_snapshot()
         self.delete(np.flatnonzero(self.is_live & (self.random.random(len(self.values)) < 0.2)))
 
     def delete_oldest(self) -> None:

@@ -116,6 +116,11 @@ def figures_of_stage(life: Life) -> Iterator[Figure]:
     queries = like_rows(life, 100)
     few = queries[:40]
     where = random_filter(life)
+    if life.snapshot:
+        yield from recall(life, "under a snapshot, queries like the rows", few)
+        if life.metric != "l2":
+            yield from recall(life, "under a snapshot, queries unlike the rows", unlike_rows(few))
+        life.end_snapshot()
     yield from recall(life, "queries like the rows", queries, life.random.choice([10, 10, 40]))
     yield from recall(life, f"WHERE {where[0]}", few, where=where)
     if life.metric != "l2":

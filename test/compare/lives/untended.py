@@ -48,7 +48,6 @@ class UntendedLife(Life):
         self.has_workers = self.server != "no free worker"
         self.first_rows = choices.pick("first rows", FIRST_ROWS, plain=0.2)
         self.nulls_per_row = choices.pick("NULLs for each row", [0, 0.1, 4], plain=0.3)
-        self.snapshot: psycopg.Connection | None = None
         self.most_rows = 0  # the largest table so far, with the rows that only another transaction could see
         self.last_odd_id = 0
         self.insert_costs: list[float] = []  # the CPU seconds of each statement that inserted without a worker
@@ -92,10 +91,6 @@ class UntendedLife(Life):
     def index_options(self) -> str:
         return ", ".join(self.options)
 
-    def close(self) -> None:
-        self.end_snapshot()
-        super().close()
-
     # ---- the server ----
 
     def configure_server(self) -> None:
@@ -136,16 +131,6 @@ class UntendedLife(Life):
             return quiet > PAUSE_OF_LOAD or (quiet > 0 and not self.run(HAS_BACKLOG))
 
         wait_until(idle_workers, seconds=600)
-
-    def begin_snapshot(self) -> None:
-        self.snapshot = psycopg.connect(autocommit=True)
-        self.snapshot.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")
-
-    def end_snapshot(self) -> None:
-        if self.snapshot:
-            self.snapshot.rollback()  # a closed session would keep it a moment longer
-            self.snapshot.close()
-            self.snapshot = None
 
     # ---- writes ----
 
