@@ -4,6 +4,7 @@
 #include "hnsw/search/page_walk.h"
 
 #include "hnsw/pages/near_copies.h"
+#include "hnsw/search/all_nodes.h"
 #include "hnsw/search/collect_rows.h"
 #include "hnsw/search/descent.h"
 #include "hnsw/search/far_query.h"
@@ -26,6 +27,7 @@ struct PageWalk {
 	 * a node outside it, and holds the group back as ties (LayerSearch::tie_width). */
 	uint32 outside = kNoNode;
 	float tie_width = 0;
+	uint64 table_reads = 0; /* that the rows of a tight group need, if only the table has their values */
 };
 
 bool search_layer_from(void *state, const uint32 *entries, uint32 count)
@@ -112,11 +114,22 @@ bool prepare_for_tight_group(PageWalk &walk, std::span<const FoundRow> rows)
 	const auto is_read = [&](const FoundRow &row) { return row.bound < near->distance; };
 	if (!search->reader.handle->format.exact_in_heap())
 		measure_tight_group(kept, &search->query.core.estimator);
-	else if (std::ranges::count_if(rows, is_read) / 2 < search->layer.beam.size())
+	else if (walk.table_reads = std::ranges::count_if(rows, is_read); walk.table_reads / 2 < search->layer.beam.size())
 		return false;
 	walk.outside = nearest_node_beyond(rows, end_of_group);
 	walk.tie_width = error;
 	return true;
+}
+
+/* Codes that cannot order a beam do not lead a wider one either. Scoring all of them misses no row. It is chosen if it
+ * costs no more than the wider beam's reads from the table. */
+bool prefers_sweep(const PageWalk &walk)
+{
+	constexpr uint64 kCodesPerRead = 10;
+	const IndexReader &reader = walk.search->reader;
+	return walk.table_reads > 0 && walk.search->progress.wants.iteration == IterativeScan::kOff &&
+		   uint64{RelationGetNumberOfBlocks(reader.index)} * reader.handle->format.slots_per_page[0] <=
+			   kCodesPerRead * kTightGroupWidening * walk.table_reads;
 }
 
 /* Where rows have exact distances, near copies show as many rows that are almost equally far, with a gap around them.
@@ -196,6 +209,8 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 	};
 	if (is_fine || has_only_fine_codes(*search->reader.handle, search->query.core)) {
 		const bool is_tight = prepare_for_tight_group(walk, found());
+		if (is_tight && prefers_sweep(walk))
+			return sweep(search);
 		if (is_tight)
 			progress.widening = kTightGroupWidening;
 		if (prepare_for_far_query() || is_tight)
