@@ -5,6 +5,7 @@ import itertools
 import os
 import random
 import re
+import statistics
 import subprocess
 import sys
 import threading
@@ -86,15 +87,24 @@ class Statements(Guest):
     def __init__(self, peers, seed):
         super().__init__(peers, seed)
         self._corpus, self._cases = Corpus(EMBEDDINGS[QUESTIONS:], EMBEDDINGS[:QUESTIONS]), itertools.count(1)
-        self._database = Database(self.host.conninfo, self._corpus)
+        self._database, self._recalls = Database(self.host.conninfo, self._corpus), []
 
     def play(self):
         if self._database.connection.closed:
             self._database = Database(self.host.conninfo, self._corpus)
         case = draw_case(self.seed, next(self._cases), self._corpus)
         truth = Truth(self._database, self._corpus, case)
-        rows = self._database.connection.execute(prepare(self._database, case, as_drawn(case))).fetchall()
-        same(truth.judge(rows)[0], "", f"case {case.number}, {case.description()}")
+        statement = prepare(self._database, case, as_drawn(case))
+        fault, recall = truth.judge(self._database.connection.execute(statement).fetchall())
+        self._recalls.append(recall)
+        if fault == "recall":  # any graph has a few hard questions, but more effort must mend their answers
+            self._database.run("SET hnsw.ef_search = 200; SET inverted.target_recall = 0.999")
+            fault, _ = truth.judge(self._database.connection.execute(statement).fetchall())
+        same(fault, "", f"case {case.number}, {case.description()}")
+
+    def check(self):
+        super().check()
+        assert statistics.mean(self._recalls) >= 0.98, f"the mean recall is {statistics.mean(self._recalls):.3f}"
 
 
 class Lives(Guest):
