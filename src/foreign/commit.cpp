@@ -10,7 +10,6 @@
 extern "C" {
 #include "access/xact.h"
 #include "commands/tablecmds.h"
-#include "storage/predicate.h"
 }
 
 #include "foreign/aliases.h"
@@ -411,7 +410,7 @@ void reserve_check_and_send()
 	for (const SnapshotCheck &check : snapshot)
 		run_while_reserved([&] { check_snapshot(check); });
 	check_overwritten_points();
-	if (writes_own_node || views_read != NIL)
+	if (writes_own_node || views_read != NIL || has_read_own_node())
 		refuse_overwritten_reads();
 	declare_reads_of_views(views_read);
 	declare_serial_reads();
@@ -420,7 +419,7 @@ void reserve_check_and_send()
 		declare_serial_writes(sent);
 	/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */
 	PreCommit_on_commit_actions();
-	PreCommit_CheckForSerializationFailure();
+	check_serial_commit();
 	if (batches > 1)
 		send_in_two_passes(sent);
 	else

@@ -27,6 +27,7 @@ extern "C" {
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 #include "foreign/aliases.h"
 
@@ -111,9 +112,19 @@ List *tables_with_own_predicate_locks()
 	return tables;
 }
 
+/* Null unless PostgreSQL checks this transaction. */
+SERIALIZABLEXACT *own_serial_state()
+{
+	return static_cast<SERIALIZABLEXACT *>(ShareSerializableXact());
+}
+
+SerCommitSeqNo checked_at; /* by check_serial_commit(), or 0 */
+
 bool has_overwritten_read()
 {
-	const auto *own = static_cast<const SERIALIZABLEXACT *>(ShareSerializableXact());
+	const SERIALIZABLEXACT *own = own_serial_state();
+	if (own == nullptr)
+		return false;
 	LWLockAcquire(SerializableXactHashLock, LW_SHARED);
 	const bool has = (own->flags & SXACT_FLAG_SUMMARY_CONFLICT_OUT) != 0 || !pg::is_empty_list(&own->outConflicts);
 	LWLockRelease(SerializableXactHashLock);
@@ -177,6 +188,23 @@ void refuse_overwritten_reads()
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("could not serialize access due to a concurrent change of rows that were read"),
 						errhint("The transaction might succeed if retried.")));
+}
+
+/* Only its own backend sets that number. */
+void check_serial_commit()
+{
+	PreCommit_CheckForSerializationFailure();
+	checked_at = own_serial_state() ? own_serial_state()->prepareSeqNo : 0;
+}
+
+void end_serial_commit(bool has_committed)
+{
+	const SerCommitSeqNo time = std::exchange(checked_at, 0);
+	if (time == 0 || !has_committed)
+		return;
+	LWLockAcquire(SerializableXactHashLock, LW_EXCLUSIVE);
+	own_serial_state()->prepareSeqNo = time;
+	LWLockRelease(SerializableXactHashLock);
 }
 
 void declare_reads_of_views(const List *views)

@@ -40,9 +40,16 @@ void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, co
 /* The Oids of a node's views whose tables this SERIALIZABLE transaction has read. */
 List *views_read_serially();
 
-/* Before the other declarations of a COMMIT that sends rows. PostgreSQL knows the reads of tables and views, but another
- * transaction makes the writes. It would miss a cycle through both, so any overwritten read raises 40001. */
+/* Before the other declarations of a COMMIT. The wrapper reads and writes at that moment, but tables and views were read
+ * under the snapshot. PostgreSQL would miss a cycle through both, so any overwritten read raises 40001. */
 void refuse_overwritten_reads();
+
+/* PostgreSQL's last check, before a node's transaction commits for this one. Raises 40001. */
+void check_serial_commit();
+
+/* For transaction.h. PostgreSQL repeats that check, and would then take this transaction for the later of the two. A
+ * rival that conflicts with both would pass. So after the commit, the time of the first check counts again. */
+void end_serial_commit(bool has_committed);
 
 /* Each counts as a read of all points. */
 void declare_reads_of_views(const List *views);

@@ -184,6 +184,14 @@ void await_turns_of_reads()
 		await_turn(table->remote);
 }
 
+bool has_read_own_node()
+{
+	const SerialTable *table = serial.read;
+	while (table && !is_on_own_node(table->remote))
+		table = table->next_read;
+	return table != nullptr;
+}
+
 void declare_serial_reads()
 {
 	for (const SerialTable *table = serial.read; table; table = table->next_read) {

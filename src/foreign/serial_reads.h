@@ -51,6 +51,9 @@ void want_turns_of_reads();
  * commit again. */
 void await_turns_of_reads();
 
+/* Whether a collection that was read lies in this database, on a single node. */
+bool has_read_own_node();
+
 /* Tells PostgreSQL of the collections that were read. It comes before the repetition (serial_commits.h). */
 void declare_serial_reads();
 

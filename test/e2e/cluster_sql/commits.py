@@ -911,15 +911,47 @@ def test_random_transactions_over_a_collection_and_own_tables_have_an_order(serv
         assert any(explains(order, stored, steps, results) for order in itertools.permutations(results)), case
 
 
+def test_random_mixed_transactions_within_each_other_have_an_order(servers, seeds):
+    """One runs whole in the middle of the other. Each step draws its own way to its table."""
+    sessions = [Session(servers[0]) for _ in range(2)]
+    sessions[0]("CREATE TABLE IF NOT EXISTS banks.own (id int, payload jsonb, vector vector(4))")
+    banks = [*BANKS, "own"]
+    for seed, turn in itertools.product(seeds, range(100 if len(servers) == 1 else 20)):
+        draw = random.Random(f"{seed} {turn}")
+        sessions[0]("DELETE FROM qdrant.east; DELETE FROM qdrant.west; TRUNCATE banks.own")
+        first, second, third = draw.sample(banks, 3)
+        later = [("read", second, None), ("write", draw.choice(banks), 0)]
+        inner = [("read", second, None), ("write", first, 1), ("write", draw.choice((second, third)), 2)]
+        steps = {0: [("read", first, None), *draw.choice((later, later[:1], [("write", second, 0)]))], 1: inner}
+        ways = {own: [[draw.choice(SCHEMAS)] * 2 for _ in steps[own]] for own in steps}
+        results = {own: [] for own in steps}
+        for own, places in (0, [0]), (1, [0, 1, 2, None]), (0, [*range(1, len(steps[0])), None]):
+            try:
+                if places[0] == 0:
+                    sessions[own]("BEGIN ISOLATION LEVEL SERIALIZABLE")
+                for i in places:
+                    if i is None:
+                        sessions[own]("COMMIT")
+                    else:
+                        results[own].append(run_serial_step(sessions[own], ways[own][i], steps[own][i], own + 1))
+            except psycopg.errors.SerializationFailure:
+                sessions[own]("ROLLBACK")
+                del results[own]
+        case = f"seed {seed}, turn {turn}: {ways} ran {steps}, and committed {results}"
+        assert results, case
+        stored = {bank: {} for bank in banks}
+        assert any(explains(order, stored, steps, results) for order in itertools.permutations(results)), case
+
+
 def test_only_a_shared_point_orders_transactions_that_use_an_own_table(servers):
-    """A node's views have readers that the wrapper cannot know. So any write there needs its reads unchanged."""
+    """The wrapper cannot know the users of a node's views. So a transaction there needs all its reads unchanged."""
     (late, other), begin = [Session(servers[0]) for _ in range(2)], "BEGIN ISOLATION LEVEL SERIALIZABLE"
     late("CREATE TABLE banks.settings AS SELECT 0 AS n")
     read, insert = "SELECT FROM {}.east WHERE id = {}", "INSERT INTO {}.east (id) VALUES ({})"
     for theirs, ours, point in itertools.product((read, insert), (read, insert), (1, 2)):
         late(f"{begin}; TABLE banks.settings")
         other(f"{begin}; UPDATE banks.settings SET n = n + 1; {theirs.format('again', 1)}; COMMIT")
-        if (point == 1 and insert in (theirs, ours)) or (len(servers) == 1 and ours == insert):
+        if (point == 1 and insert in (theirs, ours)) or len(servers) == 1:
             late.refuses("40001", f"{ours.format('banks', point)}; COMMIT")
             late("ROLLBACK")
         else:
