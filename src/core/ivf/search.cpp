@@ -202,14 +202,15 @@ private:
 			   static_cast<double>(copies_) >= static_cast<double>(depth_) + options_.effort;
 	}
 
-	/* False if the row is dead or fails the test. */
+	/* False if the row is dead or fails the test. A row that is likely to lie beyond the range only helps to end the scan.
+	 * It is tested later, if its fine code leaves a doubt. */
 	bool try_as_leader(NearEntry &entry)
 	{
 		if (is_known_dead(entry))
 			return false;
 		if (options_.care == Care::kCodes && !entry.is_fine && (!refine(entry) || !(entry.upper < limit())))
 			return status_.is_ok();
-		if (FoundRow found = {}; options_.care != Care::kNone && !is_out_of_range(entry)) {
+		if (FoundRow found = {}; options_.care != Care::kNone && !(entry.lower > options_.max_distance)) {
 			if (!find_live_row(entry, found) || !test_->may_pass(found.row) || !test_->passes(found.row, found.place))
 				return false;
 			entry.has_passed = true;

@@ -71,12 +71,14 @@ bool has_searchable_index(const RangeTblEntry *source)
  * may each stand at another level. */
 bool may_be_searched(const Var *column, const FromLevel &own)
 {
-	bool is_limited = false, has_distance = false;
+	bool is_limited = false, has_distance = false, has_bound = false;
 	for (const FromLevel *level = &own; level != nullptr; level = level->outer) {
 		is_limited |= level->query->sortClause != NIL && has_limit(level->query);
-		has_distance |= has_node(list_make2(level->query->targetList, level->query->jointree), orders_an_index);
+		has_distance |= has_node(level->query->targetList, orders_an_index);
+		has_bound |= has_node(level->query->jointree, orders_an_index);
 	}
-	return is_limited && has_distance && has_searchable_index(rt_fetch(column->varno, own.query->rtable));
+	return (has_bound || (is_limited && has_distance)) &&
+		   has_searchable_index(rt_fetch(column->varno, own.query->rtable));
 }
 
 /* ---- IN as EXISTS ---- */

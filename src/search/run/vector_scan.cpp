@@ -250,8 +250,10 @@ void take_lists(VectorScanState *state)
 	MemoryContext caller = MemoryContextSwitchTo(state->css.ss.ps.state->es_query_cxt);
 	FilterEstimates &estimates = state->search.query.estimates;
 	const double lookups = state->search.method->worth_in_lookups(estimates);
-	const double reach = estimates.limit > 0 ? std::max(estimates.reach, lookups) : estimates.reach;
-	const double tested = std::min(estimates.members >= 0 ? estimates.members : estimates.rows, reach);
+	const double most_tested = estimates.members >= 0 ? estimates.members : estimates.rows;
+	/* A bound may leave no row to test, and no sample tells. So its lookups must earn the list. */
+	const double tested =
+		state->search.query.spec.ranged ? 0 : std::min(most_tested, std::max(estimates.reach, lookups));
 	const double share = lists.share({lookups > 0 ? lookups : estimates.reach, tested});
 	estimates.matches = std::max(state->plan.matches_without_lists * share, 1.0);
 	PlanBitmap &bitmap = state->search.bitmap;
