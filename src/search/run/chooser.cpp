@@ -122,7 +122,8 @@ bool Chooser::list(double budget)
 	if (!has_bitmap() || (listing_ && !listing_->may_shrink))
 		return has_bitmap();
 	const std::optional<Listing> before = std::exchange(listing_, probes_->list(budget));
-	const double members = before && listing_ ? listing_->members : known_.members; /* shrinking loses no match */
+	/* An index that is left out, or added later, changes the members but not the matches. */
+	const double members = listing_ && (before || listing_->may_shrink) ? listing_->members : known_.members;
 	const double passing = listing_ && listing_->has_whole_filter ? 1 : known_.matches / std::max(members, 1.0);
 	failed_budget_ = std::max(failed_budget_, budget);
 	if (listing_) {
