@@ -208,7 +208,9 @@ private:
 	{
 		if (is_known_dead(entry))
 			return false;
-		if (options_.care == Care::kCodes && !entry.is_fine && (!refine(entry) || !(entry.upper < limit())))
+		const bool is_at_bound = entry.lower <= options_.max_distance && entry.upper > options_.max_distance;
+		const bool needs_code = options_.care == Care::kCodes || (options_.care == Care::kRows && is_at_bound);
+		if (needs_code && !entry.is_fine && (!refine(entry) || !(entry.upper < limit())))
 			return status_.is_ok();
 		if (FoundRow found = {}; options_.care != Care::kNone && !(entry.lower > options_.max_distance)) {
 			if (!find_live_row(entry, found) || !test_->may_pass(found.row) || !test_->passes(found.row, found.place))

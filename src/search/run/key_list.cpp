@@ -131,7 +131,7 @@ KeyList::KeyList(const ScalarArrayOpExpr *condition, Expr *lookup, PlanState *pa
 		parent->subPlan = lappend(parent->subPlan, subplan);
 		subquery_ = subplan->planstate;
 		parameters_ = subquery_->plan->extParam;
-		total_cost_ = subquery_->plan->total_cost + uncounted_cost(subquery_->plan);
+		uncounted_cost_ = uncounted_cost(subquery_->plan);
 	} else {
 		array_expression_ = ExecInitExpr(list_, parent);
 		parameters_ = pull_paramids(list_);
@@ -171,15 +171,28 @@ bool KeyList::has_keys_of(const KeyList &other) const
 		   equal(list_, other.list_);
 }
 
+/* The plan that has yet to give the keys, or null. ARRAY(SELECT ...) is a parameter, which runs its plan on first use. */
+const Plan *KeyList::pending_plan() const
+{
+	if (fetched_->slots != nullptr || subquery_ != nullptr)
+		return fetched_->slots == nullptr ? subquery_->plan : nullptr;
+	const auto *parameter = IsA(list_, Param) ? castNode(Param, list_) : nullptr;
+	const auto *source =
+		parameter != nullptr && parameter->paramkind == PARAM_EXEC
+			? static_cast<SubPlanState *>(parent_->state->es_param_exec_vals[parameter->paramid].execPlan)
+			: nullptr;
+	return source != nullptr && source->subplan->subLinkType == ARRAY_SUBLINK ? source->planstate->plan : nullptr;
+}
+
 /* A subquery may read a whole table for few keys. */
 double KeyList::fetch_cost(double most) const
 {
 	constexpr double kCostOfLookup = 2; /* in the planner's unit */
-	if (fetched_->slots != nullptr || lookup_ == nullptr)
+	const Plan *plan = pending_plan();
+	if (plan == nullptr)
 		return 0;
-	const Plan *plan = subquery_->plan;
-	const double planned =
-		plan->startup_cost + (total_cost_ - plan->startup_cost) * std::min(most / plan->plan_rows, 1.0);
+	const double run = plan->total_cost + uncounted_cost_ - plan->startup_cost;
+	const double planned = plan->startup_cost + run * std::min(most / plan->plan_rows, 1.0);
 	const double cost = std::max(std::min(most, 2 * length()) / kKeysPerLookup, planned / kCostOfLookup);
 	return most < length() ? 2 * cost : cost; /* the next step reads those keys again */
 }
@@ -188,12 +201,12 @@ double KeyList::fetch_cost(double most) const
 void KeyList::fetch_within(double lookups)
 {
 	constexpr double kCheap = 2 * kFirstFetch / kKeysPerLookup;
-	double most = std::max(fetched_->limit * kFetchGrowth, kFirstFetch);
+	double most = lookup_ != nullptr ? std::max(fetched_->limit * kFetchGrowth, kFirstFetch) : HUGE_VAL;
 	const double budget =
 		lets_all_pass_ ? lookups * kLookupsPerJoinedRow + (most < length() ? 0 : kCheap) : lookups + kCheap;
 	if (fetched_->slots != nullptr || fetch_cost(most) > budget)
 		return;
-	while (lookup_ != nullptr && most < kFetchGrowth * length() && fetch_cost(most * kFetchGrowth) <= budget)
+	while (std::isfinite(most) && most < kFetchGrowth * length() && fetch_cost(most * kFetchGrowth) <= budget)
 		most *= kFetchGrowth;
 	fetch(most);
 }
@@ -201,7 +214,7 @@ void KeyList::fetch_within(double lookups)
 bool KeyList::matches(ExprContext *context)
 {
 	if (fetched_->slots == nullptr)
-		fetch_within(fetched_->lookups++);
+		fetch_within(lookup_ != nullptr ? fetched_->lookups++ : HUGE_VAL);
 	if (fetched_->slots == nullptr)
 		return ExecQual(lookup_, context);
 	if (fetched_->count == 0)
@@ -215,15 +228,17 @@ bool KeyList::matches(ExprContext *context)
 
 double KeyList::share(double key_share, const ExpectedRows &rows)
 {
-	if (fetched_->limit == 0)
-		fetch_within(lookup_ != nullptr ? std::min(rows.tested, rows.wanted / std::min(length() * key_share, 1.0)) / 2
-										: 0);
+	if (fetched_->limit == 0 && lookup_ != nullptr)
+		fetch_within(std::min(rows.tested, rows.wanted / std::min(length() * key_share, 1.0)) / 2);
+	else if (fetched_->limit == 0)
+		fetch_within(rows.tested > 0 ? HUGE_VAL : 0);
 	return std::min(length() * key_share, 1.0);
 }
 
 double KeyList::length() const
 {
-	return fetched_->slots != nullptr ? fetched_->count : std::max(2 * fetched_->limit, subquery_->plan->plan_rows);
+	const Plan *plan = pending_plan();
+	return plan != nullptr ? std::max(2 * fetched_->limit, plan->plan_rows) : fetched_->count;
 }
 
 Datum KeyList::array()

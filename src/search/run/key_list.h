@@ -9,7 +9,7 @@
  *
  * A search tests few rows if most rows pass, so a long list can cost more than the search. EXISTS has a second plan
  * that looks up one row's key. With such a lookup, the list is fetched as far as the expected lookups repay. More is
- * fetched whenever the lookups have cost as much.
+ * fetched whenever the lookups have cost as much. Without a lookup, it is fetched once any row is expected or tested.
  */
 #pragma once
 
@@ -37,10 +37,10 @@ public:
 	double share(double key_share, const ExpectedRows &rows);
 	/* After share(): the number of keys, or an estimate if only some are fetched. */
 	double length() const;
-	/* Of fetching up to `most` keys, in lookups. It is 0 if all are fetched, or if there is no lookup. */
+	/* Of fetching up to `most` keys, in lookups. It is 0 if all are fetched, or if they need no plan. */
 	double fetch_cost(double most) const;
-	/* Whether it is a join's list, and not fetched yet. */
-	bool lets_all_pass() const { return lets_all_pass_ && fetch_cost(1) > 0; }
+	/* Whether it is not fetched yet, and has no lookup that tells the truth about a row. */
+	bool is_unknown() const { return (lets_all_pass_ || lookup_ == nullptr) && fetch_cost(1) > 0; }
 	/* The distinct keys other than NULL. The array is valid until they are forgotten. */
 	Datum array();
 
@@ -50,6 +50,7 @@ public:
 private:
 	FetchedKeys *shared_keys() const;
 	bool has_keys_of(const KeyList &other) const;
+	const Plan *pending_plan() const;
 	void fetch_within(double lookups);
 	void fetch(double most);
 	bool read_subquery(double most);
@@ -60,7 +61,7 @@ private:
 	ExprState *operand_, *lookup_, *array_expression_ = nullptr;
 	PlanState *parent_, *subquery_ = nullptr;
 	Bitmapset *parameters_;
-	Cost total_cost_ = 0; /* of the subquery */
+	Cost uncounted_cost_ = 0; /* of the subquery */
 	Oid type_, collation_;
 	bool lets_all_pass_; /* until it is fetched */
 	int16 type_length_;

@@ -312,11 +312,11 @@ double ListFilter::fetch_cost() const
 	return cost;
 }
 
-bool ListFilter::lets_all_pass() const
+bool ListFilter::has_unknown_list() const
 {
 	ListCell *cell;
 	foreach (cell, terms_)
-		if (const KeyList *keys = filter_node_at(cell).keys; keys != nullptr && keys->lets_all_pass())
+		if (const KeyList *keys = filter_node_at(cell).keys; keys != nullptr && keys->is_unknown())
 			return true;
 	return false;
 }

@@ -66,8 +66,8 @@ public:
 	/* Of the keys that are still looked up one by one, in lookups. */
 	double fetch_cost() const;
 	bool lacks_keys() const { return fetch_cost() > 0; }
-	/* Whether rows pass that a join will drop, because its keys are not fetched yet. */
-	bool lets_all_pass() const;
+	/* Then a test of a row would fetch a whole list, or let a row pass that a join will drop. */
+	bool has_unknown_list() const;
 
 	/* The rest may fetch lists and evaluate fixed terms. */
 

@@ -186,7 +186,7 @@ void Race::test_random_row(Sample &sample, bool of_bitmap)
 
 void Race::draw(Sample &sample)
 {
-	if (!search_.bitmap.lists->lets_all_pass())
+	if (!search_.bitmap.lists->has_unknown_list())
 		test_random_row(sample, search_.bitmap.members != nullptr);
 }
 
