@@ -53,6 +53,7 @@ struct SearchOptions {
 	/* About one in so many of the nearest rows is missed. At least 1. */
 	double effort = 20;
 	Care care = Care::kNone;
+	bool tests_are_dear = false; /* then a row at the bound has its fine code read before its test */
 	/* The graph distance of the last row wanted, in an earlier search. Entries within it are kept, whatever leads. */
 	float measured_limit = HUGE_VALF;
 	/* Rows that clearly lie beyond this graph distance are neither tested nor given. They can lead, which ends the scan. */

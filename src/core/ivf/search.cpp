@@ -209,7 +209,7 @@ private:
 		if (is_known_dead(entry))
 			return false;
 		const bool is_at_bound = entry.lower <= options_.max_distance && entry.upper > options_.max_distance;
-		const bool needs_code = options_.care == Care::kCodes || (options_.care == Care::kRows && is_at_bound);
+		const bool needs_code = options_.care == Care::kCodes || (options_.tests_are_dear && is_at_bound);
 		if (needs_code && !entry.is_fine && (!refine(entry) || !(entry.upper < limit())))
 			return status_.is_ok();
 		if (FoundRow found = {}; options_.care != Care::kNone && !(entry.lower > options_.max_distance)) {

@@ -68,6 +68,7 @@ public:
 			.wanted = k,
 			.effort = owner.effort_,
 			.care = owner.care_,
+			.tests_are_dear = owner.options_.tests_are_dear,
 			.measured_limit = measured_limit,
 			.max_distance = graph_distance(owner.options_.max_distance),
 			.nulls_first = owner.options_.order.nulls_first,

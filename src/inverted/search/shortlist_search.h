@@ -18,8 +18,9 @@ struct ShortlistOptions {
 	uint64 wanted; /* rows of the first batch, at least 1 */
 	candidates::NullOrder order = {};
 	bool is_filtered = false;
-	bool few_pass = false;  /* may_pass() leaves no more rows than inverted.candidates asks for */
-	bool many_fail = false; /* test() may reject many rows that may_pass() leaves */
+	bool few_pass = false;       /* may_pass() leaves no more rows than inverted.candidates asks for */
+	bool many_fail = false;      /* test() may reject many rows that may_pass() leaves */
+	bool tests_are_dear = false; /* a test may look up or fetch keys */
 	candidates::Budget *budget = nullptr;
 	double max_distance = candidates::kInfinity; /* they may leave out farther rows, and NULL and NaN that sort last */
 	Oid by_examples = InvalidOid;                /* the operator's function, if the query is a vecquery */

@@ -84,6 +84,7 @@ candidates::Stop ShortlistMethod::walk()
 		.is_filtered = filter != nullptr,
 		.few_pass = steering != nullptr && search_.bitmap.last_count <= search_.race->chooser.situation().index.needed,
 		.many_fail = filter != nullptr && (steering == nullptr || !search_.bitmap.has_whole_filter),
+		.tests_are_dear = search_.bitmap.lists->lacks_keys(),
 		.budget = seeks_nan_ ? nullptr : search_.race,
 		.max_distance = max_distance_of(query),
 		.by_examples = plan.examples ? query.spec.function : InvalidOid,
