@@ -166,6 +166,22 @@ TEST(Chooser, ShrinksABitmapIfMostMembersFail)
 	}
 }
 
+TEST(Chooser, TakesNotAllMembersOfAPartialBitmapForMatches)
+{
+	ImaginedSearch search;
+	search.rows = 300000;
+	search.members = 2000;
+	search.matches = 20;
+	search.second_index = 200000;
+	search.situation.index = kPostingCosts;
+	search.situation.index.distance = 20000;
+	search.situation.narrowed = true;
+	Chooser chooser({10, 0, 0, search.rows, search.pages(), search.rows, search.rows, 20, 20, 1}, search);
+	chooser.begin(search.situation, 0);
+	EXPECT_TRUE(search.is_listed);
+	EXPECT_LT(chooser.known().matches, 500);
+}
+
 TEST(Chooser, ListsNoBitmapOfAllRowsBesideAShortWalk)
 {
 	ImaginedSearch search;
