@@ -328,4 +328,34 @@ GRANT SELECT ON my_team TO pg_monitor;
 REVOKE ALL ON team FROM pg_monitor;
 SELECT is_right(joined('JOIN my_team USING (doc)'), 1, '= ANY', 'a joined view keeps the privileges of its owner');
 
+-- Under a bound, only the rows that are tested earn a list.
+RESET enable_sort;
+CREATE TABLE counted AS SELECT i AS doc FROM generate_series(0, 60000, 2) i;
+CREATE UNIQUE INDEX ON counted (doc);
+CREATE UNIQUE INDEX ON note (id);
+VACUUM ANALYZE counted, note;
+GRANT ALL ON counted TO pg_monitor;
+CREATE FUNCTION counted_so_far() RETURNS numeric
+	RETURN (SELECT sum(pg_stat_get_xact_tuples_returned(oid)) FROM pg_class WHERE relname ~ '^counted');
+CREATE FUNCTION reads_few_keys(policy text, statement text) RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE
+	before numeric;
+BEGIN
+	EXECUTE format('ALTER POLICY mine ON note USING (%s)', policy);
+	RETURN QUERY SELECT is_right(statement, 2, 'Vector Search', policy || ', ' || statement);
+	before := counted_so_far();
+	PERFORM lines_of(statement, 2);
+	RETURN NEXT cmp_ok(counted_so_far() - before, '<', 3000.0, policy || ', ' || statement || ': keys');
+END $$;
+SELECT reads_few_keys(policy, 'SELECT id FROM note WHERE v <-> q() < ' || ending)
+FROM unnest(ARRAY['doc IN (SELECT doc FROM counted)', 'EXISTS (SELECT FROM counted c WHERE c.doc = note.doc)']) policy,
+	unnest(ARRAY['0.1 ORDER BY v <-> q()', '0.1 ORDER BY id LIMIT 5', '(SELECT 0.8) ORDER BY id LIMIT 5']) ending;
+SELECT reads_few_keys('doc = ANY (ARRAY(SELECT doc FROM counted))', nearest('v <-> q() < 0.0001'));
+SELECT is_right(nearest('v <-> q() < 0.1'), 2, 'Vector Search', 'a list that the first row within the bound fetches');
+ALTER POLICY mine ON note USING (true);
+SELECT is_right(format('SELECT id FROM unnest(ARRAY[2, 200, 7, 300]) r, LATERAL (SELECT id FROM note WHERE %s LIMIT 5) s',
+		format('v <-> q() < (SELECT 0.8) AND (id %% 999 = 1 OR %s) ORDER BY %s', keys, sort)), 2, 'Vector Search', 'rescans: ' || keys || ', ' || sort)
+FROM unnest(ARRAY['id', 'v <-> q()']) sort, unnest(ARRAY[
+	'doc IN (SELECT doc FROM access WHERE reader = r)', 'doc = ANY (ARRAY(SELECT doc FROM access WHERE reader = r))']) keys;
+
 SELECT finish();

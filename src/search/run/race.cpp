@@ -103,8 +103,10 @@ bool Race::yields_before(double step)
 	if (rival == nullptr)
 		return false;
 	const Situation &situation = chooser.situation();
-	/* The rival computes a distance only for the rows that pass the filter. */
-	const double row = situation.table.fetch + chooser.share() * situation.index.distance;
+	/* The rival computes a distance only for the rows that pass the filter. A lookup also earns a part of its list. */
+	constexpr double kKeyLookup = 6000;
+	const double row = situation.table.fetch + chooser.share() * situation.index.distance +
+					   (search_.bitmap.lists->lacks_keys() ? kKeyLookup : 0);
 	double rows = (work(situation.index, situation.table.fetch) + listing_work_ + step) / row;
 	if (rival->has_dear_filter && !is_exact(chooser.strategy()))
 		rows = std::min(rows, static_cast<double>(search_.stats.rows_checked - before_.rows_checked));

@@ -43,10 +43,8 @@ struct OrderedRival final : RivalPlan {
 	{
 		constexpr double kGrowth = 2.5, kGrowthOfPaused = 1.1, kLeastReward = 64;
 		const bool goes_on = can_pause && changed_hashes == NIL && tried > 0;
-		const double paid = std::fmin(rows, start);
-		start -= paid;
-		earned += rows - paid;
-		if (has_won || start > 0 || earned < (goes_on ? kGrowthOfPaused : kGrowth) * tried)
+		earned += rows;
+		if (has_won || earned < (goes_on ? kGrowthOfPaused : kGrowth) * tried)
 			return;
 		left = earned - (goes_on ? tried : 0);
 		tried = earned;
@@ -75,6 +73,7 @@ struct RangeSwitchState {
 	CustomScanState css; /* first */
 	OrderedRival *rival;
 	List *searches; /* that it can call off */
+	List *scans;    /* of the rival, with a budget */
 	TupleTableSlot *stored;
 	List *counts;
 	bool has_begun;
@@ -86,6 +85,7 @@ struct BudgetedScan {
 	ExprState *quals;
 	ExecProcNodeMtd scan;
 	OrderedRival *rival;
+	ExprState *shared_quals = nullptr; /* those of the search, which take their place */
 };
 
 TupleTableSlot *exec_within_budget(PlanState *node)
@@ -96,7 +96,7 @@ TupleTableSlot *exec_within_budget(PlanState *node)
 	for (;;) {
 		row = --own->rival->left >= 0 ? own->scan(node) : nullptr;
 		node->ps_ExprContext->ecxt_scantuple = row;
-		if (TupIsNull(row) || ExecQual(own->quals, node->ps_ExprContext))
+		if (TupIsNull(row) || ExecQual(own->shared_quals ? own->shared_quals : own->quals, node->ps_ExprContext))
 			break;
 		InstrCountFiltered1(node, 1);
 	}
@@ -135,27 +135,41 @@ ExprState *quals_with_lists(PlanState *scan)
 	return lists.is_empty() ? scan->qual : lists.prepare(quals);
 }
 
+int relation_of(const PlanState *scan)
+{
+	return static_cast<int>(reinterpret_cast<const Scan *>(scan->plan)->scanrelid);
+}
+
 /* Only streaming nodes lie above these scans, so a rescan forgets that they were cut short. A nested loop needs none.
  * Adds their relations. */
-void give_budget(PlanState *node, OrderedRival *rival, Bitmapset **relations)
+void give_budget(PlanState *node, RangeSwitchState &state, Bitmapset **relations)
 {
 	check_stack_depth();
+	OrderedRival *rival = state.rival;
 	for (PlanState *part : appended_plans(node))
-		give_budget(part, rival, relations);
+		give_budget(part, state, relations);
 	if (IsA(node, IndexScanState) || IsA(node, IndexOnlyScanState)) {
-		ListCell *cell = nullptr;
-		foreach (cell, node->subPlan)
-			rival->hashes_lists |= lfirst_node(SubPlanState, cell)->subplan->useHashTable;
+		state.scans = lappend(state.scans, node);
 		node->qual =
 			&candidates::create<BudgetedScan>(BudgetedScan{{}, quals_with_lists(node), node->ExecProcNodeReal, rival})
 				 ->in_place_of_quals;
 		ExecSetExecProcNode(node, exec_within_budget);
-		*relations = bms_add_member(*relations, static_cast<int>(reinterpret_cast<Scan *>(node->plan)->scanrelid));
+		*relations = bms_add_member(*relations, relation_of(node));
 		return;
 	}
 	rival->can_pause &= IsA(node, NestLoopState) || IsA(node, ResultState);
 	if (outerPlanState(node) != nullptr && !IsA(node, SortState))
-		give_budget(outerPlanState(node), rival, relations);
+		give_budget(outerPlanState(node), state, relations);
+}
+
+/* PostgreSQL would hash a subquery's whole list for the first row, while the search's conditions can look keys up. */
+void share_conditions(ExprState *conditions, int relation, const RangeSwitchState &state)
+{
+	ListCell *cell = nullptr;
+	foreach (cell, state.scans)
+		if (auto *scan = static_cast<PlanState *>(lfirst(cell));
+			IsA(scan, IndexScanState) && relation_of(scan) == relation && scan->subPlan != NIL)
+			reinterpret_cast<BudgetedScan *>(scan->qual)->shared_quals = conditions;
 }
 
 void find_rival_searches(PlanState *node, const Bitmapset *relations, RangeSwitchState &state)
@@ -163,8 +177,11 @@ void find_rival_searches(PlanState *node, const Bitmapset *relations, RangeSwitc
 	check_stack_depth();
 	if (node == nullptr)
 		return;
-	if (bms_is_subset(node->plan->extParam, state.css.ss.ps.plan->allParam) && give_rival(node, relations, state.rival))
+	const bool is_independent = bms_is_subset(node->plan->extParam, state.css.ss.ps.plan->allParam);
+	if (ExprState *conditions = is_independent ? give_rival(node, relations, state.rival) : nullptr) {
 		state.searches = lappend(state.searches, node);
+		share_conditions(conditions, relation_of(node), state);
+	}
 	for (PlanState *part : appended_plans(node))
 		find_rival_searches(part, relations, state);
 	find_rival_searches(outerPlanState(node), relations, state);
@@ -202,7 +219,7 @@ void begin_range_switch(CustomScanState *node, EState *estate, int flags)
 	state.counts = ExecInitExprList(plan->custom_exprs, &node->ss.ps);
 	state.rival->first_rows = tuplestore_begin_heap(false, false, work_mem);
 	Bitmapset *relations = nullptr;
-	give_budget(innerPlanState(node), state.rival, &relations);
+	give_budget(innerPlanState(node), state, &relations);
 	find_rival_searches(outerPlanState(node), relations, state);
 }
 
@@ -238,6 +255,9 @@ void rescan_range_switch(CustomScanState *node)
 	foreach (cell, state.searches)
 		stays |=
 			rival.has_won && !bms_overlap(static_cast<PlanState *>(lfirst(cell))->plan->allParam, node->ss.ps.chgParam);
+	/* The search's conditions learn of a changed parameter only when it runs, which is after the rival's first turn. */
+	foreach (cell, node->ss.ps.chgParam != nullptr ? state.scans : NIL)
+		reinterpret_cast<BudgetedScan *>(static_cast<PlanState *>(lfirst(cell))->qual)->shared_quals = nullptr;
 	rival.earned = stays ? HUGE_VAL : 0;
 	rival.tried = 0;
 	rival.has_won = state.has_begun = false;

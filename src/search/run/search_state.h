@@ -69,8 +69,6 @@ public:
 
 	bool has_won = false;         /* nobody needs the rows of the search any more */
 	bool has_dear_filter = false; /* such as a procedural function, whose time nobody knows */
-	bool hashes_lists = false;    /* whole, for its first row */
-	double start = 0;             /* the rows that the search must spend before the first turn */
 
 protected:
 	~RivalPlan() = default;

@@ -537,20 +537,17 @@ bool drops_late_rows(PlanState *node)
 	return reinterpret_cast<VectorScanState *>(node)->search.query.drops_late_rows;
 }
 
-bool give_rival(PlanState *node, const Bitmapset *relations, RivalPlan *rival)
+ExprState *give_rival(PlanState *node, const Bitmapset *relations, RivalPlan *rival)
 {
 	auto *state = reinterpret_cast<VectorScanState *>(node);
 	if (!IsA(node, CustomScanState) || state->css.methods != &exec_methods || state->plan.spec.ordered ||
 		!bms_is_member(static_cast<int>(plan_of(&state->css)->scan.scanrelid), relations))
-		return false;
+		return nullptr;
 	constexpr double kOperatorsOfProcedure = 100; /* its default COST */
-	constexpr double kRowsPerLookup = 2;
 	state->search.plan.rival = rival;
 	rival->has_dear_filter |= state->plan.estimates.operators >= kOperatorsOfProcedure;
-	/* A search that looks its keys up may end for less than the rival's first row. */
-	if (rival->hashes_lists)
-		rival->start = kRowsPerLookup * state->lists.fetch_cost();
-	return true;
+	Assert(state->search.plan.quals != nullptr); /* the bound is one */
+	return state->search.plan.quals;
 }
 
 List *encode_plan(const VectorScanPlan &plan)

@@ -74,7 +74,8 @@ NullableDatum bound_first_row(PlanState *node, AttrNumber column, int merged);
 /* After the first row: whether the order must be strict. */
 bool drops_late_rows(PlanState *node);
 
-/* Before the first row. False unless the node is a search of one of the relations, without an order. */
-bool give_rival(PlanState *node, const Bitmapset *relations, RivalPlan *rival);
+/* Before the first row. Null unless the node is a search of one of the relations, without an order. It returns all
+ * conditions of that search, for any row of its table. */
+ExprState *give_rival(PlanState *node, const Bitmapset *relations, RivalPlan *rival);
 
 } /* namespace vecext::search */
