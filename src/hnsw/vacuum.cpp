@@ -20,7 +20,8 @@
  * node (PageGraph::visit). So VACUUM waits for nobody. A crash or cancel between
  * the passes leaves deleted nodes, which the next VACUUM finds in pass 1.
  *
- * The cleanup merges the pending rows, and reviews a graph of an older version (graph_review.h).
+ * The cleanup merges the pending rows, and reviews a graph of an older version (graph_review.h). Autovacuum leaves the
+ * rows of a running load to the worker (pace.h).
  */
 #include "hnsw/access_method.h"
 
@@ -28,6 +29,7 @@ extern "C" {
 #include "access/generic_xlog.h"
 #include "commands/progress.h"
 #include "commands/vacuum.h"
+#include "miscadmin.h"
 #include "pgstat.h"
 #include "storage/freespace.h"
 #include "storage/indexfsm.h"
@@ -52,6 +54,7 @@ extern "C" {
 #include "hnsw/unindexed_marks.h"
 #include "pages/buffer_reuse.h"
 #include "pages/dead_share.h"
+#include "pages/merge_job.h"
 #include "pg/injection.h"
 #include "pg/snapshot_age.h"
 
@@ -610,10 +613,13 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 		stats->estimated_count = true;
 	}
 	begin_phase(index, VacuumPhase::kMerge, 0);
-	LockPage(index, kVacuumLock, ExclusiveLock);
-	merge_pending(index, PG_UINT64_MAX);
-	recentre_if_needed(index);
-	UnlockPage(index, kVacuumLock, ExclusiveLock);
+	/* A load calls autovacuum every minute, and would seldom gather enough rows for a bulk merge. */
+	if (MyBackendType != B_AUTOVAC_WORKER || !pages::is_merge_put_off(index)) {
+		LockPage(index, kVacuumLock, ExclusiveLock);
+		merge_pending(index, PG_UINT64_MAX);
+		recentre_if_needed(index);
+		UnlockPage(index, kVacuumLock, ExclusiveLock);
+	}
 	begin_phase(index, VacuumPhase::kRepair, 0);
 	review_graph(index, info->strategy);
 	end_phases();

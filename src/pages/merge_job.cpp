@@ -71,6 +71,11 @@ void ask_for_merge(Relation index, uint32 pause_milliseconds)
 									 pause_milliseconds);
 }
 
+bool is_merge_put_off(Relation index)
+{
+	return workers::is_put_off({workers::JobKind::kMerge, MyDatabaseId, RelationGetRelid(index)});
+}
+
 void remind_of_merge(Relation index)
 {
 	static int64 asked_at[127];

@@ -23,6 +23,9 @@ bool is_ours_alone(Relation index);
  * that long. */
 void ask_for_merge(Relation index, uint32 pause_milliseconds = 0);
 
+/* Whether a merge waits for such a pause now. */
+bool is_merge_put_off(Relation index);
+
 /* For searches. A backend asks once a second at most, because the worker may be unable to do anything. */
 void remind_of_merge(Relation index);
 

@@ -52,6 +52,14 @@ void request_after_pause(const Job &job, uint32 milliseconds)
 		call_launcher();
 }
 
+bool is_put_off(const Job &job)
+{
+	bool is_resting = false;
+	if (shared_state() != nullptr)
+		with_state([&](SharedState &state) { is_resting = state.queue.is_put_off(job, clock_now()); });
+	return is_resting;
+}
+
 void request_everywhere(JobKind kind)
 {
 	if (shared_state() == nullptr || !has_worker_slots())

@@ -44,7 +44,10 @@ void request(const Job &job);
  * of its time slice. A plain request ends the rest, and is not put off again before it has had its turn. */
 void request_after_pause(const Job &job, uint32 milliseconds);
 
-/* The same for all databases except templates. A kind that serves single indexes sweeps them. */
+/* Whether the job still rests because of request_after_pause(). */
+bool is_put_off(const Job &job);
+
+/* Queues a job for all databases except templates. A kind that serves single indexes sweeps them. */
 void request_everywhere(JobKind kind);
 
 /* Whether a job of this kind is waiting or running. */

@@ -92,6 +92,13 @@ bool Queue::add(const Job &job, Milliseconds now, Milliseconds pause)
 	return true;
 }
 
+bool Queue::is_put_off(const Job &job, Milliseconds now)
+{
+	return std::ranges::any_of(jobs(), [&](const QueuedJob &queued) {
+		return is_entry_of(queued, job) && queued.is_put_off && queued.rest_left(now) > 0;
+	});
+}
+
 /* The latest requests are likely to be those of the database that fills the queue. */
 bool Queue::make_room(Milliseconds now)
 {

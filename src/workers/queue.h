@@ -50,6 +50,8 @@ public:
 	/* False if this has changed nothing for the launcher. */
 	bool add(const Job &job, Milliseconds now, Milliseconds pause = 0);
 
+	bool is_put_off(const Job &job, Milliseconds now);
+
 	/* The job that should get the next free slot; null if none may have it. `leaving` is a worker that offers its own
 	 * slot, or null. */
 	QueuedJob *choose(Budget &budget, const Slot *leaving, Milliseconds now);

@@ -142,6 +142,8 @@ reload vecext_test.pause_at none
 
 # ---- the merge of a load waits for more rows ----
 
+server_stop bulk
+server_start bulk "${settings[@]}" shared_preload_libraries=vecext autovacuum=on autovacuum_naptime=1
 layout rounded
 long_pause="-c vecext_test.pause_of_load=60000"
 hnsw_table 0 "ef_construction = 32"
@@ -151,6 +153,10 @@ sql "$by_hand" >/dev/null
 PGOPTIONS=$long_pause insert 4201 9400
 sleep 1 # nothing shows that no worker comes
 is "$(stats pending_rows)" 5200 "later ones stay pending beyond the limit"
+sql "ALTER TABLE items SET (autovacuum_enabled = on)"
+wait_for_query "SELECT least(pg_stat_get_autovacuum_count('items'::regclass), 1)" || bail_out "no autovacuum comes"
+sql "ALTER TABLE items SET (autovacuum_enabled = off)"
+is "$(stats pending_rows)" 5200 "autovacuum leaves them pending too"
 sql "SET enable_sort = off; SELECT id FROM items ORDER BY v <-> new_value(1) LIMIT 10" >/dev/null
 becomes t "until a search meets them" stats "pending_rows < 4096"
 sql "$by_hand" >/dev/null
