@@ -329,6 +329,7 @@ REVOKE ALL ON team FROM pg_monitor;
 SELECT is_right(joined('JOIN my_team USING (doc)'), 1, '= ANY', 'a joined view keeps the privileges of its owner');
 
 -- Under a bound, only the rows that are tested earn a list.
+ALTER TABLE note ENABLE ROW LEVEL SECURITY;
 RESET enable_sort;
 CREATE TABLE counted AS SELECT i AS doc FROM generate_series(0, 60000, 2) i;
 CREATE UNIQUE INDEX ON counted (doc);
