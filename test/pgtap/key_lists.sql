@@ -351,6 +351,8 @@ END $$;
 SELECT reads_few_keys(policy, 'SELECT id FROM note WHERE v <-> q() < ' || ending)
 FROM unnest(ARRAY['doc IN (SELECT doc FROM counted)', 'EXISTS (SELECT FROM counted c WHERE c.doc = note.doc)']) policy,
 	unnest(ARRAY['0.1 ORDER BY v <-> q()', '0.1 ORDER BY id LIMIT 5', '(SELECT 0.8) ORDER BY id LIMIT 5']) ending;
+SELECT reads_few_keys('doc IN (SELECT doc FROM counted)', format('SELECT s.id FROM unnest(ARRAY[q(), q() * q()]) x, LATERAL
+	(SELECT id FROM note WHERE v <-> x < (SELECT %s) ORDER BY id LIMIT 5) s', bound)) FROM unnest('{0.08, 0.8}'::float8[]) bound;
 SELECT reads_few_keys('doc = ANY (ARRAY(SELECT doc FROM counted))', nearest('v <-> q() < 0.0001'));
 SELECT is_right(nearest('v <-> q() < 0.1'), 2, 'Vector Search', 'a list that the first row within the bound fetches');
 ALTER POLICY mine ON note USING (true);

@@ -85,7 +85,6 @@ struct BudgetedScan {
 	ExprState *quals;
 	ExecProcNodeMtd scan;
 	OrderedRival *rival;
-	ExprState *shared_quals = nullptr; /* those of the search, which take their place */
 };
 
 TupleTableSlot *exec_within_budget(PlanState *node)
@@ -96,7 +95,7 @@ TupleTableSlot *exec_within_budget(PlanState *node)
 	for (;;) {
 		row = --own->rival->left >= 0 ? own->scan(node) : nullptr;
 		node->ps_ExprContext->ecxt_scantuple = row;
-		if (TupIsNull(row) || ExecQual(own->shared_quals ? own->shared_quals : own->quals, node->ps_ExprContext))
+		if (TupIsNull(row) || ExecQual(own->quals, node->ps_ExprContext))
 			break;
 		InstrCountFiltered1(node, 1);
 	}
@@ -169,7 +168,7 @@ void share_conditions(ExprState *conditions, int relation, const RangeSwitchStat
 	foreach (cell, state.scans)
 		if (auto *scan = static_cast<PlanState *>(lfirst(cell));
 			IsA(scan, IndexScanState) && relation_of(scan) == relation && scan->subPlan != NIL)
-			reinterpret_cast<BudgetedScan *>(scan->qual)->shared_quals = conditions;
+			reinterpret_cast<BudgetedScan *>(scan->qual)->quals = conditions;
 }
 
 void find_rival_searches(PlanState *node, const Bitmapset *relations, RangeSwitchState &state)
@@ -255,9 +254,13 @@ void rescan_range_switch(CustomScanState *node)
 	foreach (cell, state.searches)
 		stays |=
 			rival.has_won && !bms_overlap(static_cast<PlanState *>(lfirst(cell))->plan->allParam, node->ss.ps.chgParam);
-	/* The search's conditions learn of a changed parameter only when it runs, which is after the rival's first turn. */
-	foreach (cell, node->ss.ps.chgParam != nullptr ? state.scans : NIL)
-		reinterpret_cast<BudgetedScan *>(static_cast<PlanState *>(lfirst(cell))->qual)->shared_quals = nullptr;
+	/* The rival's first turn comes before a search would learn of changed parameters, and it uses that one's lists. */
+	foreach (cell, state.searches)
+		if (auto *search = static_cast<PlanState *>(lfirst(cell));
+			bms_overlap(search->plan->allParam, node->ss.ps.chgParam)) {
+			UpdateChangedParamSet(search, node->ss.ps.chgParam);
+			ExecReScan(search);
+		}
 	rival.earned = stays ? HUGE_VAL : 0;
 	rival.tried = 0;
 	rival.has_won = state.has_begun = false;
