@@ -116,7 +116,8 @@ void require_as_read(const ReadTable &table, const IdsUnderKeys &named, std::spa
 bool remembers_reads()
 {
 	return IsolationUsesXactSnapshot() &&
-		   (!XactReadOnly || end_of_pending_rows() > 0 || pg::was_off_in_outer_level("transaction_read_only"));
+		   (!XactReadOnly || end_of_pending_rows() > 0 || TransactionIdIsValid(GetTopTransactionIdIfAny()) ||
+			pg::was_off_in_outer_level("transaction_read_only"));
 }
 
 ReadTable *read_table(Oid table, Oid user, std::string_view key_column)

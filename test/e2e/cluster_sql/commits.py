@@ -434,6 +434,16 @@ def test_serializable_checks_each_pass_of_a_scan_and_reads_after_read_only(pair)
     sql.refuses("40001", "COMMIT")
 
 
+def test_a_late_read_only_hides_no_skew_with_an_own_table(servers, pair):
+    (late, writer), begin = (Session(servers[0]), pair[0]), "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    late("CREATE TABLE banks.flag AS SELECT 0 AS n")
+    for read, written in itertools.product(SCHEMAS, repeat=2):
+        late(f"{begin}; TABLE banks.flag")
+        writer(f"{begin}; UPDATE banks.flag SET n = 1; SET TRANSACTION READ ONLY; TABLE {read}.east; COMMIT")
+        late.refuses("40001", f"{ADD.format(f'{written}.east', 1)}; COMMIT")
+        late("ROLLBACK")
+
+
 def test_only_serializable_refuses_write_skew(pair):
     for table in TABLES:
         insert = f"INSERT INTO {table} (id) SELECT 100 + 2 * count(*) + {{}} FROM {table}"
