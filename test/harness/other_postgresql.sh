@@ -65,11 +65,12 @@ test_in_postgresql() {
 	done
 }
 
+# Another version may run the same suite meanwhile, so each has folders of its own.
 test_sidecar_in_postgresql() {
 	local copy=$repo/build/with/$tap_script programs suite
 	programs=$(PG_CONFIG=$prefix/bin/pg_config "$copy/test/harness/stage.sh" "$copy/build/pg")
 	for suite in "${sidecar_suites[@]}"; do
-		adopt "$suite" env -C "$repo" -u VECEXT_TEST_LONG STAGE_BIN="$programs" \
+		adopt "$suite" env -C "$repo" -u VECEXT_TEST_LONG STAGE_BIN="$programs" TAP_WORK_SUFFIX="-${tap_script##*_}" \
 			bash -c "$(python3 "$harness/suites.py" "$suite")"
 	done
 }

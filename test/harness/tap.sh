@@ -27,7 +27,7 @@ set -uo pipefail
 tap_script=${tap_script:-$(basename "$0" .test.sh)}
 repo=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 harness=$repo/test/harness
-tap_work=$repo/build/check/$tap_script
+tap_work=$repo/build/check/$tap_script${TAP_WORK_SUFFIX:-}
 . "$harness/ports.sh"
 . "$harness/cache.sh"
 . "$harness/wait.sh"
