@@ -361,4 +361,12 @@ SELECT is_right(format('SELECT id FROM unnest(ARRAY[2, 200, 7, 300]) r, LATERAL 
 FROM unnest(ARRAY['id', 'v <-> q()']) sort, unnest(ARRAY[
 	'doc IN (SELECT doc FROM access WHERE reader = r)', 'doc = ANY (ARRAY(SELECT doc FROM access WHERE reader = r))']) keys;
 
+-- No scan of an index gets two lists for one column, whatever their forms are. It would try each pair of their keys.
+CREATE FUNCTION some_docs(form text, step int) RETURNS text RETURN format(form, 'SELECT doc FROM counted WHERE doc < 900 AND doc % ' || step || ' = 0');
+WITH forms AS (SELECT unnest(ARRAY['doc IN (%s)', 'doc = ANY (ARRAY(%s))', '(owner = 1 OR doc IN (%s))',
+	format('doc = ANY (%L)', ARRAY(SELECT generate_series(0, 900, 6)))]) AS form)
+SELECT is_right(nearest(condition), 2, '^(?!.*Index Cond: [^\n]*doc = ANY[^\n]*doc = ANY).*Vector Search', 'lists ' || md5(condition))
+FROM forms a, forms b, forms c, concat_ws(' AND ', some_docs(a.form, 2), some_docs(b.form, 3), some_docs(c.form, 5)) condition
+WHERE c.form IN ('doc IN (%s)', a.form);
+
 SELECT finish();

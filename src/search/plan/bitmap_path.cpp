@@ -29,7 +29,53 @@ bool leaves_out_rows(const BitmapHeapPath *bitmap)
 	return !IsA(scan, IndexPath) || scan->indexclauses != NIL || scan->indexinfo->indpred != NIL;
 }
 
-BitmapHeapPath *cheapest_bitmap(List *paths, Relids outer = nullptr)
+bool is_array_clause(const IndexClause *clause)
+{
+	return IsA(clause->rinfo->clause, ScalarArrayOpExpr);
+}
+
+/* A scan tries each combination of the keys of its arrays. For one column, PostgreSQL 15 and 16 cannot even be cancelled
+ * meanwhile. So each of those arrays gets a scan of its own. Returns the same path if it has none. */
+Path *with_arrays_apart(PlannerInfo *root, Path *path)
+{
+	check_stack_depth();
+	ListCell *cell, *other;
+	if (!IsA(path, IndexPath)) {
+		const bool is_and = IsA(path, BitmapAndPath);
+		List *const parts =
+			is_and ? castNode(BitmapAndPath, path)->bitmapquals : castNode(BitmapOrPath, path)->bitmapquals;
+		List *apart = NIL;
+		foreach (cell, parts)
+			apart = lappend(apart, with_arrays_apart(root, static_cast<Path *>(lfirst(cell))));
+		if (list_difference_ptr(apart, parts) == NIL)
+			return path;
+		return is_and ? &create_bitmap_and_path(root, path->parent, apart)->path
+					  : &create_bitmap_or_path(root, path->parent, apart)->path;
+	}
+	const IndexPath *scan = castNode(IndexPath, path);
+	foreach (cell, scan->indexclauses) {
+		const IndexClause *clause = lfirst_node(IndexClause, cell);
+		List *rivals = NIL;
+		foreach (other, is_array_clause(clause) ? scan->indexclauses : NIL)
+			if (auto *rival = lfirst_node(IndexClause, other);
+				rival != clause && rival->indexcol == clause->indexcol && is_array_clause(rival))
+				rivals = lappend(rivals, rival);
+		if (rivals == NIL)
+			continue;
+		const auto without = [&](const List *clauses) {
+			IndexPath *part =
+				create_index_path(root, scan->indexinfo, list_difference_ptr(scan->indexclauses, clauses), NIL, NIL,
+								  NIL, scan->indexscandir, false, PATH_REQ_OUTER(path), 1, false);
+			return with_arrays_apart(root, &part->path);
+		};
+		return &create_bitmap_and_path(root, path->parent,
+									   list_make2(without(rivals), without(list_make1(lfirst(cell)))))
+					->path;
+	}
+	return path;
+}
+
+BitmapHeapPath *cheapest_bitmap(PlannerInfo *root, List *paths, Relids outer = nullptr)
 {
 	BitmapHeapPath *cheapest = nullptr;
 	ListCell *cell;
@@ -40,13 +86,16 @@ BitmapHeapPath *cheapest_bitmap(List *paths, Relids outer = nullptr)
 			(cheapest == nullptr || path->total_cost < cheapest->path.total_cost))
 			cheapest = reinterpret_cast<BitmapHeapPath *>(path);
 	}
-	return cheapest;
+	Path *const apart = cheapest != nullptr ? with_arrays_apart(root, cheapest->bitmapqual) : nullptr;
+	if (cheapest == nullptr || apart == cheapest->bitmapqual)
+		return cheapest;
+	return create_bitmap_heap_path(root, apart->parent, apart, PATH_REQ_OUTER(&cheapest->path), 1, 0);
 }
 
 /* One that the planner has kept. A copy: it is freed when a better path comes. */
-BitmapHeapPath *known_bitmap_path(const RelOptInfo *rel, const List *indexes)
+BitmapHeapPath *known_bitmap_path(PlannerInfo *root, const RelOptInfo *rel, const List *indexes)
 {
-	const BitmapHeapPath *known = cheapest_bitmap(rel->pathlist);
+	const BitmapHeapPath *known = cheapest_bitmap(root, rel->pathlist);
 	if (known == nullptr)
 		return nullptr;
 	ListCell *cell;
@@ -111,7 +160,7 @@ BitmapHeapPath *new_bitmap_path(PlannerInfo *root, RelOptInfo *rel, const List *
 		rel->indexlist = lappend(rel->indexlist, index);
 	}
 	create_index_paths(root, rel);
-	BitmapHeapPath *found = cheapest_bitmap(std::exchange(rel->pathlist, paths), outer);
+	BitmapHeapPath *found = cheapest_bitmap(root, std::exchange(rel->pathlist, paths), outer);
 	rel->partial_pathlist = partial;
 	rel->baserestrictinfo = conditions;
 	rel->indexlist = indexes;
@@ -140,7 +189,7 @@ BitmapHeapPath *own_bitmap_path(PlannerInfo *root, RelOptInfo *rel, List *usable
 {
 	if (rel->baserestrictinfo == NIL || !is_bitmap_of_use(rel))
 		return nullptr;
-	BitmapHeapPath *known = known_bitmap_path(rel, usable);
+	BitmapHeapPath *known = known_bitmap_path(root, rel, usable);
 	return with_overlaps(root, rel, usable, known != nullptr ? known : new_bitmap_path(root, rel, usable));
 }
 

@@ -178,7 +178,7 @@ void correct_size(FilterNode &term, ExprContext *context, double rows, BitmapSiz
 		return;
 	}
 	size->members *= share_of_node(term, context, {}) / std::max(term.term.share, 1 / rows);
-	size->keys += term.keys->length() / rows;
+	size->keys = std::max(size->keys, 1 / rows) * term.keys->length(); /* a scan looks up each combination */
 	size->fetch_cost += term.keys->fetch_cost(HUGE_VAL);
 }
 
