@@ -14,6 +14,7 @@ extern "C" {
 
 #include "foreign/aliases.h"
 #include "foreign/pending_writes.h"
+#include "foreign/serial_commits.h"
 #include "foreign/shard_snapshots.h"
 #include "foreign/transaction.h"
 #include "pg/arena.h"
@@ -115,9 +116,8 @@ void require_as_read(const ReadTable &table, const IdsUnderKeys &named, std::spa
 /* A savepoint's READ ONLY ends with it. */
 bool remembers_reads()
 {
-	return IsolationUsesXactSnapshot() &&
-		   (!XactReadOnly || end_of_pending_rows() > 0 || TransactionIdIsValid(GetTopTransactionIdIfAny()) ||
-			pg::was_off_in_outer_level("transaction_read_only"));
+	return IsolationUsesXactSnapshot() && (!XactReadOnly || end_of_pending_rows() > 0 || is_checked_as_writer() ||
+										   pg::was_off_in_outer_level("transaction_read_only"));
 }
 
 ReadTable *read_table(Oid table, Oid user, std::string_view key_column)

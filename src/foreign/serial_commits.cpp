@@ -172,6 +172,11 @@ void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, co
 	declare_touch_at(OidIsValid(view) ? view : foreign_table, touch, points);
 }
 
+bool is_checked_as_writer()
+{
+	return own_serial_state() != nullptr && (own_serial_state()->flags & SXACT_FLAG_READ_ONLY) == 0;
+}
+
 List *views_read_serially()
 {
 	const Oid schema = get_namespace_oid(kViewSchema, true);

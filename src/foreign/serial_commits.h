@@ -37,6 +37,9 @@ enum class Touch : uint8_t { kRead, kWrite };
  * does not assume that it has read only from its snapshot. */
 void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, const TouchedPoints &points);
 
+/* Whether the transaction is SERIALIZABLE, and was not READ ONLY at its first statement. */
+bool is_checked_as_writer();
+
 /* The Oids of a node's views whose tables this SERIALIZABLE transaction has read. */
 List *views_read_serially();
 

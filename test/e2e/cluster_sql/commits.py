@@ -444,6 +444,15 @@ def test_a_late_read_only_hides_no_skew_with_an_own_table(servers, pair):
         late("ROLLBACK")
 
 
+def test_a_read_only_transaction_may_fill_temporary_tables(pair):
+    sql = pair[0]
+    sql("CREATE TEMP TABLE counts (n int)")
+    for level, table in itertools.product(LEVELS, TABLES):
+        loop = f"FOR i IN 1..2 LOOP INSERT INTO counts SELECT count(*) FROM {table}; END LOOP"
+        sql(f"BEGIN ISOLATION LEVEL {level} READ ONLY; DO 'BEGIN {loop}; END'; COMMIT")
+    same(sql("SELECT DISTINCT n FROM counts"), [(6,)])
+
+
 def test_only_serializable_refuses_write_skew(pair):
     for table in TABLES:
         insert = f"INSERT INTO {table} (id) SELECT 100 + 2 * count(*) + {{}} FROM {table}"
