@@ -369,4 +369,11 @@ SELECT is_right(nearest(condition), 2, '^(?!.*Index Cond: [^\n]*doc = ANY[^\n]*d
 FROM forms a, forms b, forms c, concat_ws(' AND ', some_docs(a.form, 2), some_docs(b.form, 3), some_docs(c.form, 5)) condition
 WHERE c.form IN ('doc IN (%s)', a.form);
 
+-- A list on a later column alone would read the whole index for each key.
+DROP INDEX by_doc;
+CREATE INDEX by_both ON note (owner, doc);
+SELECT is_right(nearest(some_docs(form, 7)), 2, '^(?!.*by_both).*Vector Search', 'later column: ' || left(form, 20))
+FROM unnest(ARRAY['doc IN (%s)', 'doc = ANY (ARRAY(%s))', 'doc IN (14, 28, 42)']) form;
+SELECT is_right(nearest('owner = 28 AND doc IN (14, 28, 764)'), 2, 'by_(both|owner)', 'a first column keeps its bitmap');
+
 SELECT finish();

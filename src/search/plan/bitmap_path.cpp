@@ -7,6 +7,7 @@
 #include "search/plan/bitmap_path.h"
 
 extern "C" {
+#include "catalog/pg_am_d.h"
 #include "optimizer/cost.h"
 #include "optimizer/pathnode.h"
 #include "optimizer/restrictinfo.h"
@@ -32,6 +33,21 @@ bool leaves_out_rows(const BitmapHeapPath *bitmap)
 bool is_array_clause(const IndexClause *clause)
 {
 	return IsA(clause->rinfo->clause, ScalarArrayOpExpr);
+}
+
+/* Without a condition on its first column, a B-tree is read whole for each key of an array. The search would count only
+ * the rows that it gives. */
+bool rereads_an_index(Path *bitmap)
+{
+	ListCell *cell, *clause;
+	foreach (cell, index_scans_of_path(bitmap)) {
+		const IndexPath *scan = lfirst_node(IndexPath, cell);
+		foreach (clause, scan->indexinfo->relam == BTREE_AM_OID ? scan->indexclauses : NIL)
+			if (linitial_node(IndexClause, scan->indexclauses)->indexcol > 0 &&
+				is_array_clause(lfirst_node(IndexClause, clause)))
+				return true;
+	}
+	return false;
 }
 
 /* A scan tries each combination of the keys of its arrays. For one column, PostgreSQL 15 and 16 cannot even be cancelled
@@ -82,7 +98,7 @@ BitmapHeapPath *cheapest_bitmap(PlannerInfo *root, List *paths, Relids outer = n
 	foreach (cell, paths) {
 		auto *path = static_cast<Path *>(lfirst(cell));
 		if (IsA(path, BitmapHeapPath) && bms_is_subset(PATH_REQ_OUTER(path), outer) &&
-			leaves_out_rows(castNode(BitmapHeapPath, path)) &&
+			leaves_out_rows(castNode(BitmapHeapPath, path)) && !rereads_an_index(path) &&
 			(cheapest == nullptr || path->total_cost < cheapest->path.total_cost))
 			cheapest = reinterpret_cast<BitmapHeapPath *>(path);
 	}
