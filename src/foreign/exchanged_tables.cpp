@@ -15,6 +15,8 @@ extern "C" {
 #include "utils/syscache.h"
 }
 
+#include "foreign/options.h"
+
 namespace vecext::foreign {
 
 namespace {
@@ -40,7 +42,7 @@ void refuse_newer_table(Oid table, Snapshot snapshot)
 		return;
 	const auto *form = reinterpret_cast<Form_pg_class>(GETSTRUCT(row));
 	if (!TransactionIdPrecedes(HeapTupleHeaderGetXmin(row->t_data), snapshot->xmin) &&
-		form->relnamespace == get_namespace_oid("qdrant_storage", true) &&
+		form->relnamespace == get_namespace_oid(kShardSchema, true) &&
 		!had_name_in(snapshot, table, NameStr(form->relname)))
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("table \"%s\" of a collection was created or restored since the transaction's snapshot",

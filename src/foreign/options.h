@@ -14,6 +14,9 @@ namespace vecext::foreign {
 /* Of a peer's views, and of the foreign tables with the same names. */
 inline constexpr char kViewSchema[] = "qdrant", kRemoteSchema[] = "qdrant_remote";
 
+/* Of the tables in which vecextd stores points. */
+inline constexpr char kShardSchema[] = "qdrant_storage";
+
 /* The foreign server by which a node's database reaches that node. */
 inline constexpr char kOwnServer[] = "vecextd";
 

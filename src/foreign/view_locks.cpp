@@ -19,6 +19,8 @@ extern "C" {
 
 #include <algorithm>
 
+#include "foreign/options.h"
+
 namespace vecext::foreign {
 
 namespace {
@@ -30,7 +32,7 @@ bool is_union_of_shards(const RangeTblEntry *entry)
 	if (entry->rtekind != RTE_SUBQUERY || !entry->subquery->setOperations ||
 		strcmp(entry->eref->aliasname, "read_only_points") != 0)
 		return false;
-	const Oid storage = get_namespace_oid("qdrant_storage", true);
+	const Oid storage = get_namespace_oid(kShardSchema, true);
 	for (int i = 0; i < list_length(entry->subquery->rtable); i++) {
 		const Query *branch = list_nth_node(RangeTblEntry, entry->subquery->rtable, i)->subquery;
 		const int source = branch ? only_source(branch) : 0;
