@@ -302,14 +302,13 @@ bool ListFilter::rescan() const
 	return withheld_keys;
 }
 
-double ListFilter::fetch_cost() const
+bool ListFilter::lacks_keys() const
 {
-	double cost = 0;
 	ListCell *cell;
 	foreach (cell, terms_)
-		if (const KeyList *keys = filter_node_at(cell).keys)
-			cost += keys->fetch_cost(HUGE_VAL);
-	return cost;
+		if (const KeyList *keys = filter_node_at(cell).keys; keys != nullptr && keys->fetch_cost(HUGE_VAL) > 0)
+			return true;
+	return false;
 }
 
 bool ListFilter::has_unknown_list() const

@@ -63,9 +63,8 @@ public:
 	void supply_keys(const List *bitmaps, const List *key_terms);
 	/* True if a bitmap has left out keys because of a fixed term. That term may have changed. */
 	bool rescan() const;
-	/* Of the keys that are still looked up one by one, in lookups. */
-	double fetch_cost() const;
-	bool lacks_keys() const { return fetch_cost() > 0; }
+	/* Whether a list is not wholly fetched yet. */
+	bool lacks_keys() const;
 	/* Then a test of a row would fetch a whole list, or let a row pass that a join will drop. */
 	bool has_unknown_list() const;
 
