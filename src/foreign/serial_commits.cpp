@@ -195,7 +195,7 @@ void refuse_overwritten_reads()
 						errhint("The transaction might succeed if retried.")));
 }
 
-/* Only its own backend sets that number. */
+/* Only this backend sets prepareSeqNo, so reading it needs no lock. */
 void check_serial_commit()
 {
 	PreCommit_CheckForSerializationFailure();

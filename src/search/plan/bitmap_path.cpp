@@ -50,7 +50,7 @@ bool rereads_an_index(Path *bitmap)
 	return false;
 }
 
-/* A scan tries each combination of the keys of its arrays. For one column, PostgreSQL 15 and 16 cannot even be cancelled
+/* A scan tries each combination of the keys of its arrays. For one column, PostgreSQL 15 cannot even be cancelled
  * meanwhile. So each of those arrays gets a scan of its own. Returns the same path if it has none. */
 Path *with_arrays_apart(PlannerInfo *root, Path *path)
 {

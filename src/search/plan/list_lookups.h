@@ -3,7 +3,7 @@
  *
  * In a policy or below OR, PostgreSQL plans IN only as a whole list. For EXISTS it also plans the lookup of one row's
  * key, and Vector Search chooses between the two while it runs (run/key_list.h). So in a search for the nearest
- * rows, a simple IN becomes EXISTS. The two differ only in NULL and false, and both reject the row.
+ * rows or within a bound, a simple IN becomes EXISTS. The two differ only in NULL and false, and both reject the row.
  */
 #pragma once
 

@@ -5,6 +5,8 @@
  * budget of rows that grows with the work of the search, and starts again for each turn unless it can pause. If it finds
  * the first rows within a budget, the search is called off. No row has left the sort by then. Its custom_exprs
  * add up to those rows.
+ *
+ * If the inner scan has subqueries, it tests its rows by the conditions of the search. So both use one list of keys.
  */
 #pragma once
 
