@@ -227,6 +227,10 @@ void Collection::write_rows(const model::RowWrites &writes, const model::UpdateP
 	RowOperations operations = checked_rows(*now, writes, until);
 	if (!writes.was_checked)
 		take_writes(*now, operations, until);
+	if (writes.only_checks && !context_.network) { /* the caller may now write the rows itself */
+		const auto columns = hold_columns_in_time(*this, params);
+		shut_out_abandoned_updates(*live_state(), params);
+	}
 	if (writes.only_checks)
 		return require_unchanged_rows(*this, operations, writes.kind, until);
 

@@ -44,6 +44,14 @@ enum SerialFlags : uint8_t {
 	kAllSerialFlags = 7
 };
 
+/* On a single node, the turn is PostgreSQL's advisory lock with these two keys. row_format.h defines the identity. */
+inline constexpr int32_t kTurnLock = 4243;
+
+inline int32_t key_of_turn(uint64_t identity)
+{
+	return static_cast<int32_t>(identity & INT32_MAX);
+}
+
 /* Its holder renews a reservation before it goes on after that time. */
 inline constexpr int kRenewalMilliseconds = 2000;
 

@@ -10,6 +10,7 @@
 extern "C" {
 #include "access/xact.h"
 #include "commands/tablecmds.h"
+#include "storage/predicate.h"
 }
 
 #include "foreign/aliases.h"
@@ -25,6 +26,7 @@ extern "C" {
 #include "foreign/shard_keys.h"
 #include "foreign/shard_snapshots.h"
 #include "foreign/snapshot_reads.h"
+#include "foreign/view_writer.h"
 #include "pg/arena.h"
 
 namespace vecext::foreign {
@@ -167,6 +169,7 @@ bool may_insert_changed_points()
 constexpr size_t kBatchBytes = 1'000'000;
 constexpr int kBatchRows = 4096;
 
+bool is_sending;
 bool has_sent; /* in this COMMIT */
 
 /* Unset stands for the whole log. */
@@ -302,21 +305,6 @@ void want_written_points(SentRows sent, bool relies_on_reads)
 	});
 }
 
-/* The node's transaction then counts as their reader too, so it meets a rival that commits during this COMMIT. If it
- * did so for a view that this transaction has written, the two would conflict. */
-void want_read_views(const List *views, bool writes_own_node)
-{
-	List *others = list_copy(views);
-	for (const WriteTarget *target : all_write_targets())
-		if (const Oid view = views != NIL ? view_named_as(target->remote) : InvalidOid; list_member_oid(views, view)) {
-			want_as_read(target->remote);
-			others = list_delete_oid(others, view);
-		}
-	for (int i = 0; writes_own_node && i < list_length(others); i++)
-		if (const auto table = collection_of_view(list_nth_oid(others, i)); table && !has_written_own_tables(*table))
-			want_as_read(*table);
-}
-
 struct SnapshotCheck {
 	const WriteTarget *target;
 	std::span<const IdBytes> ids;
@@ -388,21 +376,19 @@ SentRows merged_rows()
 	return WriteMerger().merge(points);
 }
 
-/* The locks come first, because the index of written points must not see the merged rows. */
-void reserve_check_and_send()
+void reserve_check_and_send(std::span<const LockedPoint> locks, SentRows sent)
 {
-	const bool has_locks = want_unwritten_locks();
-	const SentRows sent = merged_rows();
+	for (const LockedPoint &lock : locks)
+		want_point(*lock.table, lock.seen->id(), lock.key);
 	const bool has_late_points = note_overwritten_points(sent);
 	const std::span<const SnapshotCheck> snapshot = snapshot_checks(sent);
-	const bool relies_on_reads = has_locks || !snapshot.empty() || has_late_points || serial_scans() > 0;
+	const bool relies_on_reads = !locks.empty() || !snapshot.empty() || has_late_points || serial_scans() > 0;
 	const List *views_read = IsolationIsSerializable() ? views_read_serially() : NIL;
 	const bool writes_own_node = IsolationIsSerializable() && has_target_with(is_on_own_node);
 	int batches = 0;
 	for_each_batch(sent, [&](const WriteTarget &, std::string_view) { batches++; });
 	if (batches > 1 || relies_on_reads || IsolationIsSerializable()) {
 		want_turns_of_reads();
-		want_read_views(views_read, writes_own_node);
 		want_written_points(sent, relies_on_reads);
 		take_reservations();
 	}
@@ -410,7 +396,7 @@ void reserve_check_and_send()
 	for (const SnapshotCheck &check : snapshot)
 		run_while_reserved([&] { check_snapshot(check); });
 	check_overwritten_points();
-	if (writes_own_node || views_read != NIL || has_read_own_node())
+	if (writes_own_node || views_read != NIL)
 		refuse_overwritten_reads();
 	declare_reads_of_views(views_read);
 	declare_serial_reads();
@@ -419,7 +405,7 @@ void reserve_check_and_send()
 		declare_serial_writes(sent);
 	/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */
 	PreCommit_on_commit_actions();
-	check_serial_commit();
+	PreCommit_CheckForSerializationFailure();
 	if (batches > 1)
 		send_in_two_passes(sent);
 	else
@@ -430,8 +416,78 @@ void reserve_check_and_send()
 		continue;
 }
 
+/* ---- writing in this session ---- */
+
+bool may_write_in_session()
+{
+	const auto is_own = [](const RemoteTable *table) { return is_on_own_node(*table); };
+	return IsolationIsSerializable() &&
+		   std::ranges::all_of(all_write_targets(), may_write_through_view, &WriteTarget::remote) &&
+		   std::ranges::all_of(serially_read_tables(), is_own);
+}
+
+/* Keeps a writer open while the table stays the same. */
+class LastViewWriter {
+public:
+	ViewWriter *of(const RemoteTable *table)
+	{
+		if (table != table_) {
+			close();
+			table_ = table;
+			writer_ = open_view_writer(*table);
+		}
+		return writer_;
+	}
+
+	void close()
+	{
+		if (std::exchange(table_, nullptr))
+			close_view_writer(writer_);
+	}
+
+private:
+	const RemoteTable *table_ = nullptr;
+	ViewWriter *writer_ = nullptr;
+};
+
+/* The snapshot guards the written points, as it does for any writer of a view. All requests come before the writes. */
+void check_and_write_in_session(std::span<const LockedPoint> locks, SentRows sent)
+{
+	for_each_batch(sent, [](const WriteTarget &target, std::string_view batch) {
+		want_turn(target.remote);
+		send_batch(target, batch, SendPass::kDryRun);
+	});
+	List *lockable = NIL;
+	for (size_t i = 0; i < locks.size(); i++)
+		if (const RemoteTable *table = locks[i].table;
+			(i == 0 || table != locks[i - 1].table) && may_write_through_view(*table) && may_reserve(*table))
+			lockable = lappend(lockable, const_cast<RemoteTable *>(table));
+	want_turns_of_reads();
+	take_turns_in_session();
+	check_row_locks();
+	declare_serial_reads();
+	repeat_serial_reads();
+	LastViewWriter writer;
+	for (const LockedPoint &lock : locks)
+		if (list_member_ptr(lockable, lock.table))
+			lock_in_view(writer.of(lock.table), *lock.seen);
+	for_each_sent_row(sent, [&](const PendingRow &row) { write_to_view(writer.of(&row.target->remote), row); });
+	writer.close();
+}
+
+/* The locks come first, because the index of written points must not see the merged rows. */
+void commit_rows()
+{
+	const std::span<const LockedPoint> locks = unwritten_locks();
+	const SentRows sent = merged_rows();
+	(may_write_in_session() ? check_and_write_in_session : reserve_check_and_send)(locks, sent);
+}
+
+/* It also reports a deadlock as vecextd does, because the transaction has not chosen the order of its locks. */
 void tell_what_is_written(void *)
 {
+	if (geterrcode() == ERRCODE_T_R_DEADLOCK_DETECTED)
+		errcode(ERRCODE_T_R_SERIALIZATION_FAILURE);
 	errcontext("sending rows at COMMIT: %s", has_sent ? "some points may be written" : "no point was written");
 }
 
@@ -446,17 +502,24 @@ void send_pending_rows()
 		refuse_own_locks(target->remote);
 	refuse_serial_snapshot_reads();
 	MemoryContext memory = CurrentMemoryContext;
+	is_sending = true;
 	PG_TRY();
 	{
-		reserve_check_and_send();
+		commit_rows();
 	}
 	PG_FINALLY();
 	{
+		is_sending = false;
 		MemoryContextSwitchTo(memory);
 		release_reservations();
 	}
 	PG_END_TRY();
 	error_context_stack = context.previous;
+}
+
+bool is_sending_pending_rows()
+{
+	return is_sending;
 }
 
 } /* namespace vecext::foreign */

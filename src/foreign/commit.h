@@ -6,6 +6,9 @@
  *
  * A server keeps one request whole. A COMMIT that needs more, or relies on points that it does not write, first takes
  * the reservations of reservations.h. It checks all while it holds them, and only then writes.
+ *
+ * A SERIALIZABLE transaction in a single node's own database writes the rows itself (view_writer.h). Otherwise its
+ * COMMIT would be two transactions of PostgreSQL, and a rival could come between them.
  */
 #pragma once
 
@@ -13,5 +16,8 @@ namespace vecext::foreign {
 
 /* Raises 40003 if it fails after some points may have been written. */
 void send_pending_rows();
+
+/* True only within that call. */
+bool is_sending_pending_rows();
 
 } /* namespace vecext::foreign */

@@ -126,7 +126,7 @@ ReadTable *read_table(Oid table, Oid user, std::string_view key_column)
 		ereport(ERROR,
 				(errcode(ERRCODE_INVALID_TRANSACTION_STATE),
 				 errmsg("cannot read table \"%s\" in a parallel worker at this isolation level", get_rel_name(table)),
-				 errhint("Declare the function PARALLEL RESTRICTED, or the transaction READ ONLY.")));
+				 errhint("Declare the function PARALLEL RESTRICTED.")));
 	user = OidIsValid(user) ? user : GetUserId();
 	for (ReadTable *known = read_tables; known; known = known->next)
 		if (known->table == table && known->user == user)

@@ -14,6 +14,7 @@ extern "C" {
 }
 
 #include "foreign/aliases.h"
+#include "foreign/commit.h"
 
 namespace vecext::foreign {
 
@@ -107,13 +108,6 @@ bool is_on_own_node(const RemoteTable &table)
 	return !view.is_of_peer && view.is_of(table);
 }
 
-std::optional<RemoteTable> collection_of_view(Oid view)
-{
-	const char *name = get_rel_name(view);
-	const std::optional<Endpoint> own = name ? own_endpoint(own_view(view).owner) : std::nullopt;
-	return own && description_of({*own, name}) ? std::optional<RemoteTable>({*own, name}) : std::nullopt;
-}
-
 bool has_written_own_tables(const RemoteTable &table)
 {
 	const OwnView view = own_view_of(table);
@@ -122,7 +116,7 @@ bool has_written_own_tables(const RemoteTable &table)
 
 void refuse_tables_behind_pending_rows(const QueryDesc *query)
 {
-	if (end_of_pending_rows() == 0 || !query->snapshot)
+	if (end_of_pending_rows() == 0 || !query->snapshot || is_sending_pending_rows())
 		return;
 	for (const WriteTarget *target : all_write_targets()) {
 		if (target->number != target->collection_number || !has_pending_writes(*target, query->snapshot->curcid))

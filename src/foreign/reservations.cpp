@@ -11,6 +11,7 @@
 
 extern "C" {
 #include "access/xact.h"
+#include "utils/fmgrprotos.h"
 #include "utils/timestamp.h"
 }
 
@@ -206,6 +207,18 @@ void take_reservations()
 	}
 	if (is_checked)
 		declare_refused_reads();
+}
+
+void take_turns_in_session()
+{
+	for (const WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next)
+		DirectFunctionCall2(pg_advisory_xact_lock_int4, Int32GetDatum(rows::kTurnLock),
+							Int32GetDatum(rows::key_of_turn(wanted->identity)));
+}
+
+bool may_reserve(const RemoteTable &table)
+{
+	return send_step({table, 0, nullptr, NIL}, rows::Step::kAwaitTurn).sqlstate != ERRCODE_INSUFFICIENT_PRIVILEGE;
 }
 
 void await_turn(const RemoteTable &table)

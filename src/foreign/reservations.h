@@ -27,6 +27,13 @@ void want_load(const RemoteTable &table);
 /* Waits for all that is wanted. */
 void take_reservations();
 
+/* In place of that, for a commit that this session writes to its own node. It takes only the wanted turns, and holds
+ * them until the transaction ends. */
+void take_turns_in_session();
+
+/* Whether the key may reserve the collection's points. It takes a request. */
+bool may_reserve(const RemoteTable &table);
+
 /* Waits for the SERIALIZABLE commits that are writing the collection. It holds nothing, so any key may do it. */
 void await_turn(const RemoteTable &table);
 

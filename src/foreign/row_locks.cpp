@@ -117,23 +117,21 @@ const StoredVersion *locked_version(const RemoteTable &table, const PointName &p
 	return oldest;
 }
 
-bool want_unwritten_locks()
+std::span<const LockedPoint> unwritten_locks()
 {
-	bool has_any = false;
+	ArenaVector<LockedPoint> points;
+	points.init(pg::context_arena(CurrentMemoryContext), 0);
 	for (const LockedTable *table = locked_tables; table; table = table->next) {
 		/* The server would wait for the rows that this transaction has locked through a view. */
 		if (has_written_own_tables(table->remote))
 			continue;
 		const WrittenPoints written(table->remote, InvalidCommandId);
-		for (const RowLock *lock : table->in_order) {
-			if (written.contains(lock->seen.point))
-				continue;
-			want_point(table->remote, lock->seen.point.id,
-					   lock->shard_key ? rows::Field(bytes_of(lock->shard_key)) : std::nullopt);
-			has_any = true;
-		}
+		for (const RowLock *lock : table->in_order)
+			if (!written.contains(lock->seen.point))
+				points.push_back({&table->remote, &lock->seen,
+								  lock->shard_key ? rows::Field(bytes_of(lock->shard_key)) : std::nullopt});
 	}
-	return has_any;
+	return {points.begin(), points.end()};
 }
 
 void check_row_locks()

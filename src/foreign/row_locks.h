@@ -24,8 +24,14 @@ const StoredVersion *locked_version(const RemoteTable &table, const PointName &p
 
 /* ---- for commit.h and transaction.h ---- */
 
-/* Names to reservations.h the locked points that no write guards. False if there are none. */
-bool want_unwritten_locks();
+struct LockedPoint {
+	const RemoteTable *table;
+	const StoredVersion *seen;
+	rows::Field key;
+};
+
+/* Those that no write guards, table by table, in the current memory context. Ask before the rows are merged. */
+std::span<const LockedPoint> unwritten_locks();
 
 /* Raises 40001 unless all locked points are as they were seen. */
 void check_row_locks();

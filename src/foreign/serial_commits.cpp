@@ -27,7 +27,6 @@ extern "C" {
 
 #include <algorithm>
 #include <span>
-#include <utility>
 
 #include "foreign/aliases.h"
 
@@ -118,8 +117,6 @@ SERIALIZABLEXACT *own_serial_state()
 	return static_cast<SERIALIZABLEXACT *>(ShareSerializableXact());
 }
 
-SerCommitSeqNo checked_at; /* by check_serial_commit(), or 0 */
-
 bool has_overwritten_read()
 {
 	const SERIALIZABLEXACT *own = own_serial_state();
@@ -195,23 +192,6 @@ void refuse_overwritten_reads()
 						errhint("The transaction might succeed if retried.")));
 }
 
-/* Only this backend sets prepareSeqNo, so reading it needs no lock. */
-void check_serial_commit()
-{
-	PreCommit_CheckForSerializationFailure();
-	checked_at = own_serial_state() ? own_serial_state()->prepareSeqNo : 0;
-}
-
-void end_serial_commit(bool has_committed)
-{
-	const SerCommitSeqNo time = std::exchange(checked_at, 0);
-	if (time == 0 || !has_committed)
-		return;
-	LWLockAcquire(SerializableXactHashLock, LW_EXCLUSIVE);
-	own_serial_state()->prepareSeqNo = time;
-	LWLockRelease(SerializableXactHashLock);
-}
-
 void declare_reads_of_views(const List *views)
 {
 	for (int i = 0; i < list_length(views); i++)
@@ -223,7 +203,7 @@ void declare_read_through(const List *tables)
 	for (int i = 0; i < list_length(tables); i++)
 		if (Relation table = try_table_open(list_nth_oid(tables, i), AccessShareLock)) {
 			declare_read(table);
-			table_close(table, NoLock);
+			table_close(table, AccessShareLock);
 		}
 }
 

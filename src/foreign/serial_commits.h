@@ -3,8 +3,8 @@
  *
  * On a single node, that check covers the writers of views. But other sessions have answered the wrapper's reads. So
  * a transaction declares itself a reader of the collection's tables, before the wrapper repeats its reads
- * (serial_reads.h). It then conflicts with each writer whose commit that repetition may miss. The transaction that
- * writes the commit does so with vecext_serial_read() (cluster/collection/rows/row_transaction.h).
+ * (serial_reads.h). It then conflicts with each writer whose commit that repetition may miss. If the node's own
+ * transaction writes the commit, that does so with vecext_serial_read() (cluster/collection/rows/row_transaction.h).
  *
  * A cycle can also run through a collection and the database's own tables. The wrapper's reads and writes take effect
  * at their COMMIT. So each COMMIT tells PostgreSQL that it follows the earlier ones with which it shares a written point.
@@ -19,7 +19,8 @@
 
 namespace vecext::foreign {
 
-/* For the wrapper's own transaction. `tables` has the Oids of those that lie behind the foreign table. Raises 40001. */
+/* For the wrapper's own transaction. `tables` has the Oids of those that lie behind the foreign table. Raises 40001.
+ * It keeps no lock on them, so that the repetition cannot queue behind DDL that waits for this transaction. */
 void declare_read_through(const List *tables);
 
 /* Some points by the hashes of their ids, or all points. PostgreSQL would turn many more locks into one for the view. */
@@ -46,13 +47,6 @@ List *views_read_serially();
 /* Before the other declarations of a COMMIT. The wrapper reads and writes at that moment, but tables and views were read
  * under the snapshot. PostgreSQL would miss a cycle through both, so any overwritten read raises 40001. */
 void refuse_overwritten_reads();
-
-/* PostgreSQL's last check, before a node's transaction commits for this one. Raises 40001. */
-void check_serial_commit();
-
-/* For transaction.h. PostgreSQL repeats that check, and would then take this transaction for the later of the two. A
- * rival that conflicts with both would pass. So after the commit, the time of the first check counts again. */
-void end_serial_commit(bool has_committed);
 
 /* Each counts as a read of all points. */
 void declare_reads_of_views(const List *views);

@@ -51,10 +51,11 @@ void want_turns_of_reads();
  * commit again. */
 void await_turns_of_reads();
 
-/* Whether a collection that was read lies in this database, on a single node. */
-bool has_read_own_node();
+/* In the current memory context. */
+std::span<const RemoteTable *const> serially_read_tables();
 
-/* Tells PostgreSQL of the collections that were read. It comes before the repetition (serial_commits.h). */
+/* Tells PostgreSQL of the collections that were read, and raises 40001. It comes before the repetition
+ * (serial_commits.h). */
 void declare_serial_reads();
 
 /* Raises 40001 if an answer or a point of a search has changed. */

@@ -15,7 +15,6 @@ extern "C" {
 #include "foreign/deployments.h"
 #include "foreign/first_reads.h"
 #include "foreign/row_locks.h"
-#include "foreign/serial_commits.h"
 #include "foreign/serial_reads.h"
 #include "foreign/shard_keys.h"
 #include "foreign/shard_snapshots.h"
@@ -34,8 +33,6 @@ void check_reads_without_rows()
 		refuse_serial_snapshot_reads();
 		check_row_locks();
 	}
-	if (has_read_own_node())
-		refuse_overwritten_reads();
 	declare_serial_reads();
 	if (has_written || serial_scans() > 1) {
 		await_turns_of_reads();
@@ -54,8 +51,6 @@ void at_transaction_event(XactEvent event, void *)
 		send_pending_rows();
 	else if (is_ahead)
 		check_reads_without_rows();
-	else
-		end_serial_commit(event == XACT_EVENT_COMMIT);
 	end_pending_writes(!is_ahead);
 	end_row_locks();
 	end_first_reads();

@@ -12,6 +12,7 @@
 #include "shard/local_shard.h"
 #include "shard/sql/row_versions.h"
 #include "shard/sql/update_statement.h"
+#include "vecext/commit_format.h"
 
 namespace vecext::collection {
 
@@ -25,8 +26,6 @@ RETURNING added::bigint, (SELECT unnest({}) EXCEPT SELECT id FROM changed LIMIT 
 constexpr char kQueueBehindUs[] = R"(
 WITH waiting AS (SELECT pid, pg_blocking_pids(pid) AS blockers FROM pg_locks WHERE locktype = 'relation' AND NOT granted)
 SELECT FROM waiting first, waiting behind WHERE pg_backend_pid() = ANY (first.blockers) AND first.pid = ANY (behind.blockers))";
-
-constexpr int kSerialTurnLock = 4243; /* the first key of an advisory lock; the second is the collection */
 
 constexpr char kSerialRead[] = "vecext_serial_read(regclass)";
 
@@ -54,8 +53,8 @@ void RowTransaction::lock(const State &state, const WantedPoints &wanted)
 	if (!state.shards.local().empty())
 		lock_rows(state.shards.local().front()->table(), {}); /* for the lock on the table */
 	if (wanted.is_serial)
-		connection_.command(
-			fmt::format("SELECT pg_advisory_xact_lock({}, {})", kSerialTurnLock, state.stored.number & INT32_MAX));
+		connection_.command(fmt::format("SELECT pg_advisory_xact_lock({}, {})", rows::kTurnLock,
+										rows::key_of_turn(rows::identity_of(state.stored.name))));
 	for (auto &[shard, ids] : wanted.by_shard(state)) {
 		std::ranges::sort(ids);
 		lock_rows(state.shards.find_local(shard)->table(), ids);

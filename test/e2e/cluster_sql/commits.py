@@ -19,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 import psycopg
 import pytest
 from psycopg.types.json import Jsonb
-from session import Session
+from session import COLUMNS, DOT, EVERY_KIND, ROWS, Session, application
 from tap import in_long_run, same
 
 BANKS = {"east": {"shard_number": 3}, "west": {"shard_number": 2, "replication_factor": 3}}  # each peer has all of west
@@ -551,6 +551,23 @@ def test_random_serializable_transactions_have_an_order(servers, seeds):
         assert any(explains(order, stored, steps, results) for order in itertools.permutations(results)), case
 
 
+@pytest.mark.parametrize("servers", ["node"], indirect=True)
+def test_random_serializable_transactions_of_two_databases_have_an_order(servers, seeds):
+    """The node writes for the other database. There, only transactions that write are checked against views."""
+    sessions = [application(servers[0], "outside", f"url '{servers[0].url}'"), Session(servers[0]), Session(servers[0])]
+    import_from(sessions[0], "banks", servers[0], "secret")
+    for seed, turn in itertools.product(seeds, range(30)):
+        draw = random.Random(f"{seed} {turn}")
+        open_accounts(servers[0], with_vectors=True)
+        schemas = [["banks"] * 2, *([draw.choice(WAYS)] * 2 for _ in sessions[1:])]
+        steps = {own: serial_steps(draw, own, list(BANKS)) for own in range(len(sessions))}
+        steps[0].append(("write", draw.choice(list(BANKS)), 0))
+        results = interleave(draw, sessions, schemas, steps)
+        case = f"seed {seed}, turn {turn}: {schemas} ran {steps}, and committed {results}"
+        stored = {bank: dict.fromkeys(range(6), 0) for bank in BANKS}
+        assert any(explains(order, stored, steps, results) for order in itertools.permutations(results)), case
+
+
 def test_reads_through_a_view_guard_writes_through_foreign_tables(servers, pair):
     reads = ("TABLE qdrant.{}", "SELECT FROM qdrant.{} WHERE id = 7", f"SELECT FROM qdrant.{{}} {NEAREST}")
     for read, undo in itertools.product(reads, ("", "ROLLBACK TO s")):
@@ -923,11 +940,97 @@ def test_random_transactions_over_a_collection_and_own_tables_have_an_order(serv
         sessions[0]("TRUNCATE banks.own")
         schemas = [[draw.choice(WAYS)] * 2 for _ in sessions]
         steps = {own: serial_steps(draw, own, ["east", "own"]) for own in range(len(sessions))}
-        has_view_of_node = len(servers) == 1 and ["qdrant"] * 2 in schemas  # a race with it is a documented limit
-        results = interleave(draw, sessions, schemas, steps, racing=0 if has_view_of_node else 0.4)
+        results = interleave(draw, sessions, schemas, steps)
         case = f"seed {seed}, turn {turn}: {schemas} ran {steps}, and committed {results}"
         stored = {"east": dict.fromkeys(range(6), 0), "own": {}}
         assert any(explains(order, stored, steps, results) for order in itertools.permutations(results)), case
+
+
+@pytest.mark.parametrize("servers", ["node"], indirect=True)
+def test_random_readers_see_a_serializable_commit_whole(servers, pair, seeds):
+    """Each commit gives a point and an own row the next number. Readers run without a pause."""
+    (writer, reader), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    writer("CREATE TABLE banks.tally AS SELECT 0 AS n")
+
+    def write(draw):
+        for _ in range(150):
+            point = ADD.format(f"{draw.choice(WAYS)}.east", 1)
+            writer(f"{begin}; UPDATE banks.tally SET n = n + 1; {point}; COMMIT")
+
+    for seed in seeds:
+        draw, differences = random.Random(seed), []
+        with ThreadPoolExecutor() as pool:
+            writing = pool.submit(write, random.Random(seed))
+            while not writing.done():
+                level, schema = draw.choice((*itertools.product(LEVELS, ["qdrant"]), ("SERIALIZABLE", "banks")))
+                try:
+                    reader(f"BEGIN ISOLATION LEVEL {level}")
+                    seen = reader.one(f"SELECT payload['n']::int - n FROM {schema}.east, banks.tally WHERE id = 1")
+                    reader("COMMIT")
+                    differences.append(seen)
+                except psycopg.errors.SerializationFailure:
+                    reader.connection.rollback()
+        writing.result()
+        same(set(differences), {0}, f"seed {seed}")
+
+
+def test_random_writes_store_the_same_at_each_isolation_level(node, seeds):
+    """Under SERIALIZABLE the session writes them itself. Users' triggers and defaults belong only to the view."""
+    sql, names = Session(node), ("by_node", "by_session" * 8)
+    extras = {"xmin": DOT | {"distance": "Cosine"}, "wide": DOT | {"size": 16001}, "bytes": DOT | {"datatype": "uint8"}}
+    sql("CREATE SCHEMA kinds")
+    sql("CREATE FUNCTION kinds.fail() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE division_by_zero; END'")
+    for name in names:
+        sql.create(name, **EVERY_KIND | {"vectors": EVERY_KIND["vectors"] | extras}, shard_number=2)
+    sql("IMPORT FOREIGN SCHEMA qdrant FROM SERVER vecextd INTO kinds")
+    for (view,) in sql("SELECT view_name FROM qdrant_storage.collections WHERE name = ANY (%s)", list(names)):
+        sql(f"""ALTER VIEW qdrant."{view}" ALTER v SET DEFAULT '[1,1,1,1]';
+            CREATE TRIGGER fail BEFORE INSERT OR UPDATE OR DELETE ON qdrant."{view}" EXECUTE FUNCTION kinds.fail()""")
+    values = {name: name for name in COLUMNS.split(", ")[1:]} | {'"vector xmin"': "v", "bytes": "v"}
+    values["wide"] = "ARRAY[array_fill(payload['i']::int, '{16000}')::vector, '[3]']"
+
+    def change(draw):
+        first, columns = draw.randrange(12), draw.sample(list(values), draw.randint(1, 4))
+        rows = f"({ROWS.format(first, first + draw.randrange(3))}) made"
+        given = f"SELECT made.id, {', '.join(f'{values[name]} AS {name}' for name in columns)} FROM {rows}"
+        insert = f"INSERT INTO TARGET (id, {', '.join(columns)}) {given}"
+        assignments = ", ".join(f"{name} = {draw.choice((f'given.{name}', 'NULL'))}" for name in columns)
+        return draw.choice(
+            (
+                insert,
+                f"{insert} ON CONFLICT DO NOTHING",
+                f"UPDATE TARGET t SET {assignments} FROM ({given}) given WHERE t.id = given.id",
+                f"DELETE FROM TARGET WHERE id = {first}",
+                f"SELECT FROM TARGET WHERE id < {first} FOR UPDATE",
+            )
+        )
+
+    for seed, turn in itertools.product(seeds, range(20)):
+        draw = random.Random(f"{seed} {turn}")
+        changes = "; ".join(change(draw) for _ in range(draw.randint(1, 4)))
+        ending = draw.choice(("", "SET TRANSACTION READ ONLY", "SET LOCAL session_replication_role = replica"))
+        for level, name in zip(LEVELS[::2], names, strict=True):
+            sql(f"BEGIN ISOLATION LEVEL {level}; {changes}; {ending}; COMMIT".replace("TARGET", f"kinds.{name[:63]}"))
+        stored = [node.post(f"/collections/{name}/points/scroll", {"limit": 20, "with_vector": True}) for name in names]
+        same(stored[0], stored[1], f"seed {seed}, turn {turn}: {changes}")
+
+
+@pytest.mark.parametrize("servers", ["node"], indirect=True)
+@pytest.mark.usefixtures("limited")
+def test_a_session_writes_only_what_the_key_and_the_servers_owner_may(servers, pair):
+    sql, begin = pair[0], "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    sql.refuses("42501", f"{begin}; {ADD.format('limited.east', 1)}; COMMIT")
+    import_from(sql, "lent", servers[0], "secret")
+    sql("CREATE ROLE lender; GRANT USAGE ON FOREIGN DATA WRAPPER vecext_fdw TO lender")
+    sql("ALTER SERVER lent OWNER TO lender")
+    shards = sql("SELECT table_name FROM information_schema.view_table_usage WHERE view_name = 'east'")
+    writers = " UNION ".join(f"SELECT xmin::text FROM qdrant_storage.{shard}" for (shard,) in shards)
+    for grant, is_own in ("SELECT, INSERT, UPDATE", False), ("DELETE", True):
+        sql(f"GRANT {grant} ON qdrant.east TO lender")
+        sql(f"{begin}; {ADD.format('lent.east', 1)}")
+        own = sql.one("SELECT xid(pg_current_xact_id())::text")
+        sql("COMMIT")
+        same((own,) in sql(writers), is_own, grant)
 
 
 def test_random_mixed_transactions_within_each_other_have_an_order(servers, seeds):
@@ -963,14 +1066,14 @@ def test_random_mixed_transactions_within_each_other_have_an_order(servers, seed
 
 
 def test_only_a_shared_point_orders_transactions_that_use_an_own_table(servers):
-    """The wrapper cannot know the users of a node's views. So a transaction there needs all its reads unchanged."""
+    """On a node, a read through the wrapper counts for all points, because it must meet the writers of views."""
     (late, other), begin = [Session(servers[0]) for _ in range(2)], "BEGIN ISOLATION LEVEL SERIALIZABLE"
     late("CREATE TABLE banks.settings AS SELECT 0 AS n")
     read, insert = "SELECT FROM {}.east WHERE id = {}", "INSERT INTO {}.east (id) VALUES ({})"
     for theirs, ours, point in itertools.product((read, insert), (read, insert), (1, 2)):
         late(f"{begin}; TABLE banks.settings")
         other(f"{begin}; UPDATE banks.settings SET n = n + 1; {theirs.format('again', 1)}; COMMIT")
-        if (point == 1 and insert in (theirs, ours)) or len(servers) == 1:
+        if (point == 1 and insert in (theirs, ours)) or (len(servers) == 1 and read in (theirs, ours)):
             late.refuses("40001", f"{ours.format('banks', point)}; COMMIT")
             late("ROLLBACK")
         else:
