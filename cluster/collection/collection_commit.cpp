@@ -89,6 +89,20 @@ void count_written_rows(Collection &target, model::ShardId shard)
 			table->fold_sql_writes(soon);
 }
 
+/* After a dry run, a session may write the rows itself (src/foreign/view_writer.h). Strict mode then needs the counts
+ * of the sessions before it. The claim only refuses what cannot fit, because it ends before the session writes. */
+void admit_callers_writes(Collection &target, const model::RowWrites &writes, const model::UpdateParams &params)
+{
+	constexpr uint64_t kMostBytes = uint64_t{1} << 50;
+	const postgres::RoomClaim room(target.number(), {std::min(writes.bytes_to_come, kMostBytes)});
+	const auto columns = hold_columns_in_time(target, params);
+	const StatePtr now = target.live_state();
+	shut_out_abandoned_updates(*now, params);
+	if (StrictMode(now->stored.config, now->schema).limits())
+		for (const auto &table : now->shards.local())
+			table->fold_sql_writes(params.begin_until());
+}
+
 /* The operations were prepared for `known`. */
 void write_in_transaction(Collection &target, const shard::Columns &known, const RowOperations &operations,
 						  RowTransaction &transaction)
@@ -224,13 +238,11 @@ void Collection::write_rows(const model::RowWrites &writes, const model::UpdateP
 	const auto start = std::chrono::steady_clock::now();
 	const model::Deadline until = params.begin_until();
 	const StatePtr now = settled_state();
+	if (writes.only_checks && !context_.network)
+		admit_callers_writes(*this, writes, params);
 	RowOperations operations = checked_rows(*now, writes, until);
 	if (!writes.was_checked)
 		take_writes(*now, operations, until);
-	if (writes.only_checks && !context_.network) { /* the caller may now write the rows itself */
-		const auto columns = hold_columns_in_time(*this, params);
-		shut_out_abandoned_updates(*live_state(), params);
-	}
 	if (writes.only_checks)
 		return require_unchanged_rows(*this, operations, writes.kind, until);
 

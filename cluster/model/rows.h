@@ -107,7 +107,8 @@ struct RowWrites {
 	uint64_t commit = 0;   /* that has reserved the points by the steps of commit_step.h */
 	bool replaces = false; /* an update also clears the columns that it does not name */
 	bool only_checks = false;
-	bool was_checked = false; /* by such a request, which has also paid the rate limit. Only a manager meets one. */
+	uint64_t bytes_to_come = 0; /* with that, on a single node: what the caller will then write itself */
+	bool was_checked = false;   /* by such a request, which has also paid the rate limit. Only a manager meets one. */
 };
 
 struct RowsDescription {

@@ -11,6 +11,8 @@ extern "C" {
 #include "access/xact.h"
 #include "commands/tablecmds.h"
 #include "storage/predicate.h"
+#include "storage/proc.h"
+#include "utils/guc.h"
 }
 
 #include "foreign/aliases.h"
@@ -222,7 +224,7 @@ template <class Send> bool send_for_good(const Send &send)
 
 enum class SendPass : uint8_t { kOnly, kDryRun, kChecked };
 
-void send_batch(const WriteTarget &target, std::string_view batch, SendPass pass)
+void send_batch(const WriteTarget &target, std::string_view batch, SendPass pass, const char *parameters = "")
 {
 	const bool is_dry_run = pass == SendPass::kDryRun;
 	MemoryContext memory = AllocSetContextCreate(CurrentMemoryContext, "vecext_fdw batch", ALLOCSET_SMALL_SIZES);
@@ -230,7 +232,7 @@ void send_batch(const WriteTarget &target, std::string_view batch, SendPass pass
 	/* Once a part is written, the rest is sent even without its reservation. */
 	if (const Reply lost = keep_reservations(); lost.sqlstate != 0 && !has_sent)
 		raise_failure(lost);
-	const char *path = psprintf("%s%s%s%s", rows_path(target.remote), commit_parameter(target.remote),
+	const char *path = psprintf("%s%s%s%s%s", rows_path(target.remote), commit_parameter(target.remote), parameters,
 								target.form.replaces ? "&replace=true" : "",
 								is_dry_run                   ? "&dry_run=true"
 								: pass == SendPass::kChecked ? "&checked=true"
@@ -450,18 +452,57 @@ private:
 	ViewWriter *writer_ = nullptr;
 };
 
+/* The first batch that adds rows tells the node how much room all of them need. */
+void get_rows_accepted(SentRows sent)
+{
+	constexpr int64 kRowHead = 64;
+	const auto adds_rows = [](const WriteTarget &target) { return target.form.kind != rows::Write::kDelete; };
+	int64 bytes = 0;
+	for_each_sent_row(
+		sent, [&](const PendingRow &row) { bytes += adds_rows(*row.target) ? kRowHead + row.values.size() : 0; });
+	for_each_batch(sent, [&](const WriteTarget &target, std::string_view batch) {
+		want_turn(target.remote);
+		send_batch(target, batch, SendPass::kDryRun,
+				   adds_rows(target) ? psprintf("&bytes=" INT64_FORMAT, std::exchange(bytes, 0)) : "");
+	});
+}
+
+/* Until the transaction ends. A waiting COMMIT holds turns, and statement_timeout does not cover it. */
+void limit_lock_waits(const Endpoint &endpoint)
+{
+	if (const int64 most = std::min<int64>(int64{1000} * endpoint.timeout, INT_MAX);
+		LockTimeout == 0 || LockTimeout > most)
+		set_config_option("lock_timeout", psprintf(INT64_FORMAT, most), PGC_USERSET, PGC_S_SESSION, GUC_ACTION_LOCAL,
+						  true, 0, false);
+}
+
+/* An error's context callback. It gives PostgreSQL's errors the codes that vecextd has for them. */
+void translate_sqlstate(void *)
+{
+	static constexpr std::pair<int, int> kCodes[] = {
+		{ERRCODE_T_R_DEADLOCK_DETECTED, ERRCODE_T_R_SERIALIZATION_FAILURE},
+		{ERRCODE_READ_ONLY_SQL_TRANSACTION, ERRCODE_T_R_SERIALIZATION_FAILURE}, /* the snapshot has a past write lock */
+		{ERRCODE_LOCK_NOT_AVAILABLE, ERRCODE_SYSTEM_ERROR},
+		{ERRCODE_DISK_FULL, ERRCODE_CONFIGURATION_LIMIT_EXCEEDED},
+	};
+	for (const auto &[raised, reported] : kCodes)
+		if (geterrcode() == raised)
+			errcode(reported);
+}
+
 /* The snapshot guards the written points, as it does for any writer of a view. All requests come before the writes. */
 void check_and_write_in_session(std::span<const LockedPoint> locks, SentRows sent)
 {
-	for_each_batch(sent, [](const WriteTarget &target, std::string_view batch) {
-		want_turn(target.remote);
-		send_batch(target, batch, SendPass::kDryRun);
-	});
+	for (const WriteTarget *target : all_write_targets())
+		limit_lock_waits(target->remote.endpoint);
+	get_rows_accepted(sent);
 	List *lockable = NIL;
 	for (size_t i = 0; i < locks.size(); i++)
 		if (const RemoteTable *table = locks[i].table;
 			(i == 0 || table != locks[i - 1].table) && may_write_through_view(*table) && may_reserve(*table))
 			lockable = lappend(lockable, const_cast<RemoteTable *>(table));
+	ErrorContextCallback context = {error_context_stack, translate_sqlstate, nullptr};
+	error_context_stack = &context;
 	want_turns_of_reads();
 	take_turns_in_session();
 	check_row_locks();
@@ -473,6 +514,7 @@ void check_and_write_in_session(std::span<const LockedPoint> locks, SentRows sen
 			lock_in_view(writer.of(lock.table), *lock.seen);
 	for_each_sent_row(sent, [&](const PendingRow &row) { write_to_view(writer.of(&row.target->remote), row); });
 	writer.close();
+	error_context_stack = context.previous;
 }
 
 /* The locks come first, because the index of written points must not see the merged rows. */
@@ -483,11 +525,8 @@ void commit_rows()
 	(may_write_in_session() ? check_and_write_in_session : reserve_check_and_send)(locks, sent);
 }
 
-/* It also reports a deadlock as vecextd does, because the transaction has not chosen the order of its locks. */
 void tell_what_is_written(void *)
 {
-	if (geterrcode() == ERRCODE_T_R_DEADLOCK_DETECTED)
-		errcode(ERRCODE_T_R_SERIALIZATION_FAILURE);
 	errcontext("sending rows at COMMIT: %s", has_sent ? "some points may be written" : "no point was written");
 }
 

@@ -157,9 +157,9 @@ bool may_write_through_view(const RemoteTable &table)
 	Relation view = is_on_own_node(table) ? try_relation_open(view_named_as(table), AccessShareLock) : nullptr;
 	if (view == nullptr)
 		return false;
-	const Oid owner = GetForeignServer(table.endpoint.server)->owner;
-	const bool may =
-		trigger_of_writes(view) && pg_class_aclmask(RelationGetRelid(view), owner, kNeeded, ACLMASK_ALL) == kNeeded;
+	const ForeignServer *server = GetForeignServerExtended(table.endpoint.server, FSV_MISSING_OK);
+	const bool may = server && trigger_of_writes(view) &&
+					 pg_class_aclmask(RelationGetRelid(view), server->owner, kNeeded, ACLMASK_ALL) == kNeeded;
 	relation_close(view, AccessShareLock);
 	return may;
 }

@@ -101,6 +101,7 @@ Answer write_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 	writes.commit = query_integer(call, "commit", 1).value_or(0);
 	writes.replaces = query_flag(call, "replace", false);
 	writes.only_checks = query_flag(call, "dry_run", false);
+	writes.bytes_to_come = query_integer(call, "bytes", 0).value_or(0);
 	writes.was_checked = query_flag(call, "checked", false);
 	for (model::RowWrites::Row &row : writes.rows) {
 		rows::Reader values(row.values);

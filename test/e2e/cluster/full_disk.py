@@ -138,6 +138,19 @@ def test_upserts_fill_the_disk(cluster):
     writes_resume(node)
 
 
+def test_a_commit_from_sql_does_not_fit(cluster):
+    """Each of its batches would fit. Under SERIALIZABLE, the session writes them itself."""
+    node = small_node(cluster)
+    node.psql("IMPORT FOREIGN SCHEMA qdrant FROM SERVER vecextd INTO public")
+    take_space(node, leaving=40 * MB)
+    rows = "SELECT generate_series(1000, 6000), array_fill(1, '{1024}')::vector"
+    for level in "SERIALIZABLE", "READ COMMITTED":
+        insert = f"BEGIN ISOLATION LEVEL {level}; SET work_mem = '64MB'; INSERT INTO kept (id, vector) {rows}; COMMIT"
+        assert "Insufficient storage" in node.psql_error(insert), level
+    tap.same(count(node, "kept"), BATCH)
+    never_crashed(node)
+
+
 def deletions_make_room(nodes, message, rounds):
     """The newest points stay, so no file can shrink."""
     node, oldest, newest = nodes[0], 0, 0

@@ -1033,6 +1033,24 @@ def test_a_session_writes_only_what_the_key_and_the_servers_owner_may(servers, p
         same((own,) in sql(writers), is_own, grant)
 
 
+def test_each_isolation_level_keeps_to_the_limits_of_a_node(node):
+    """Those are strict mode's count of points, and the foreign server's timeout."""
+    sql, holder = Session(node), Session(node)
+    sql.create("capped", strict_mode_config={"enabled": True, "max_points_count": 20})
+    import_from(sql, "hasty", node, "secret", "capped")
+    sql("ALTER SERVER hasty OPTIONS (timeout '1')")
+    for level in LEVELS[::2]:
+        begin = f"BEGIN ISOLATION LEVEL {level}"
+        node.post("/collections/capped/points/delete?wait=true", {"filter": {}})
+        insert = "INSERT INTO hasty.capped (id, vector) SELECT generate_series({0}, {0} + 9), '[1,0,0,0]'"
+        sql(f"{begin}; {insert.format(0)}; COMMIT")
+        holder("BEGIN; SELECT FROM qdrant.capped WHERE id = 0 FOR UPDATE")
+        sql.refuses("58000", f"{begin}; DELETE FROM hasty.capped WHERE id = 0; COMMIT")
+        holder("ROLLBACK")
+        sql(f"{begin}; {insert.format(10)}; COMMIT")
+        sql.refuses("22023", f"{begin}; {insert.format(20)}; COMMIT", "limit of 20")
+
+
 def test_random_mixed_transactions_within_each_other_have_an_order(servers, seeds):
     """One runs whole in the middle of the other. Each step draws its own way to its table."""
     sessions = [Session(servers[0]) for _ in range(2)]
