@@ -356,6 +356,18 @@ SELECT reads_few_keys('doc IN (SELECT doc FROM counted)', format('SELECT s.id FR
 SELECT reads_few_keys('doc = ANY (ARRAY(SELECT doc FROM counted))', nearest('v <-> q() < 0.0001'));
 SELECT is_right(nearest('v <-> q() < 0.1'), 2, 'Vector Search', 'a list that the first row within the bound fetches');
 ALTER POLICY mine ON note USING (true);
+SELECT reads_few_keys('true', 'WITH allowed AS (SELECT * FROM note WHERE owner = 1 OR doc IN (SELECT doc FROM counted))
+	SELECT * FROM (SELECT id FROM allowed ORDER BY v <-> q() LIMIT 5) s');
+
+-- A join looks its keys up too. Under a policy, that would show the keys of hidden rows to the other table's conditions.
+\set lookup 'SubPlan \\d+"\\)\\n(?:[^\\n]*\\n){1,3}[^\\n]*Index Cond: [^\\n]*note\\.doc'
+\set odd_join 'JOIN counted USING (doc) WHERE counted.doc % 3 < 2'
+SELECT is_right(joined(:'odd_join'), 2, '^(?!.*' || :'lookup' || ').*= ANY', 'no lookup under a policy');
+ALTER TABLE note DISABLE ROW LEVEL SECURITY;
+SELECT is_right(joined(clauses), 2, 'Vector Search[^\n]*rows=10\M.*' || :'lookup', 'lookups: ' || clauses) FROM unnest(ARRAY[
+	:'odd_join', :'odd_join' || ' AND v <-> q() < 0.5', 'WHERE doc IN (SELECT doc FROM counted WHERE doc % 3 < 2)']) clauses;
+SELECT reads_few_keys('true', joined(:'odd_join'));
+ALTER TABLE note ENABLE ROW LEVEL SECURITY;
 SELECT is_right(format('SELECT id FROM unnest(ARRAY[2, 200, 7, 300]) r, LATERAL (SELECT id FROM note WHERE %s LIMIT 5) s',
 		format('v <-> q() < (SELECT 0.8) AND (id %% 999 = 1 OR %s) ORDER BY %s', keys, sort)), 2, 'Vector Search', 'rescans: ' || keys || ', ' || sort)
 FROM unnest(ARRAY['id', 'v <-> q()']) sort, unnest(ARRAY[

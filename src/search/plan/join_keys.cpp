@@ -106,6 +106,31 @@ Node *as_sublink(const PlannerInfo *root, const KeyJoin &join)
 	return reinterpret_cast<Node *>(in);
 }
 
+/* PostgreSQL plans EXISTS both as a list and as the lookup of one row's key. */
+Node *as_exists(const PlannerInfo *root, const KeyJoin &join)
+{
+	Query *keys = query_of_keys(root, join.other, join.key, join.further);
+	auto *own = static_cast<Node *>(copyObjectImpl(join.own));
+	IncrementVarSublevelsUp(own, 1, 0);
+	Expr *test = make_opclause(join.op, BOOLOID, false, reinterpret_cast<Expr *>(own),
+							   linitial_node(TargetEntry, keys->targetList)->expr, InvalidOid, join.collation);
+	keys->jointree->quals = make_and_qual(keys->jointree->quals, reinterpret_cast<Node *>(test));
+	SubLink *exists = makeNode(SubLink);
+	exists->subLinkType = EXISTS_SUBLINK;
+	exists->subselect = reinterpret_cast<Node *>(keys);
+	exists->location = -1;
+	return reinterpret_cast<Node *>(exists);
+}
+
+/* A small table is listed faster than a lookup is planned. Under a policy, a lookup could show a hidden row's key to
+ * the other table's conditions. */
+Node *as_condition(const PlannerInfo *root, const KeyJoin &join)
+{
+	constexpr double kSmallTable = 500;
+	return join.other->tuples > kSmallTable && root->qual_security_level == 0 ? as_exists(root, join)
+																			  : as_sublink(root, join);
+}
+
 /* Follows the joins from table to table, and comes to each table once. */
 struct JoinWalk {
 	PlannerInfo *root;
@@ -188,7 +213,7 @@ JoinKeys join_keys(PlannerInfo *root, const RelOptInfo *rel, Relids outer)
 		for (const KeyJoin &join : walk.joins_that_filter(named, true))
 			joins.push_back(join);
 	for (const KeyJoin &join : joins) {
-		auto *subplan = reinterpret_cast<Expr *>(SS_process_sublinks(root, as_sublink(root, join), true));
+		auto *subplan = reinterpret_cast<Expr *>(SS_process_sublinks(root, as_condition(root, join), true));
 		RestrictInfo *condition = make_simple_restrictinfo(root, subplan);
 		condition->norm_selec = std::min(join.share, 1.0);
 		condition->security_level = root->qual_security_level; /* as the join that it stands for */

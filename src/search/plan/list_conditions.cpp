@@ -234,7 +234,8 @@ ListCondition *implied_list_condition(PlannerInfo *root, const RelOptInfo *rel, 
 	if (!is_list_term(subplan))
 		return nullptr;
 	ScalarArrayOpExpr *any = as_array_term(subplan);
-	auto *lookup = reinterpret_cast<Expr *>(makeBoolConst(true, false));
+	Expr *lookup = cheap_lookup(root, subplan);
+	lookup = lookup != nullptr ? lookup : reinterpret_cast<Expr *>(makeBoolConst(true, false));
 	List *const terms = list_make1(encode_term(plan_list_term(root, static_cast<int>(rel->relid), any), lookup));
 	return candidates::create<ListCondition>(ListCondition{implied, &any->xpr, terms});
 }

@@ -23,7 +23,8 @@ struct ListCondition {
 /* ListConditions for the relation's own conditions, other than volatile ones and those that the others imply. */
 List *list_conditions(PlannerInfo *root, const RelOptInfo *rel);
 
-/* For a subplan that a join implies, or null if it is no list. All rows pass while a long list is not fetched. */
+/* For a subplan that a join implies, or null if it is no list. Without a cheap lookup, all rows pass while a
+ * long list is not fetched. */
 ListCondition *implied_list_condition(PlannerInfo *root, const RelOptInfo *rel, RestrictInfo *implied);
 
 /* Null if `given` has no list. */

@@ -67,17 +67,31 @@ bool has_searchable_index(const RangeTblEntry *source)
 	return false;
 }
 
-/* Other queries keep IN, because a lookup rules out parallel workers. With a view, the table, the distance and LIMIT
- * may each stand at another level. */
+struct SignsOfSearch {
+	bool is_limited = false, has_distance = false, has_bound = false;
+
+	/* With the subqueries in its FROM. */
+	void add(Query *query)
+	{
+		check_stack_depth();
+		is_limited |= query->sortClause != NIL && has_limit(query);
+		has_distance |= has_node(query->targetList, orders_an_index);
+		has_bound |= has_node(query->jointree, orders_an_index);
+		ListCell *cell;
+		foreach (cell, query->rtable)
+			if (const auto *source = lfirst_node(RangeTblEntry, cell); source->rtekind == RTE_SUBQUERY)
+				add(source->subquery);
+	}
+};
+
+/* Other queries keep IN, because a lookup rules out parallel workers. With a view or WITH, the table, the distance and
+ * LIMIT may each stand at another level. */
 bool may_be_searched(const Var *column, const FromLevel &own)
 {
-	bool is_limited = false, has_distance = false, has_bound = false;
-	for (const FromLevel *level = &own; level != nullptr; level = level->outer) {
-		is_limited |= level->query->sortClause != NIL && has_limit(level->query);
-		has_distance |= has_node(level->query->targetList, orders_an_index);
-		has_bound |= has_node(level->query->jointree, orders_an_index);
-	}
-	return (has_bound || (is_limited && has_distance)) &&
+	SignsOfSearch signs;
+	for (const FromLevel *level = &own; level != nullptr; level = level->outer)
+		signs.add(level->query);
+	return (signs.has_bound || (signs.is_limited && signs.has_distance)) &&
 		   has_searchable_index(rt_fetch(column->varno, own.query->rtable));
 }
 

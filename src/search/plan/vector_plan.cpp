@@ -159,13 +159,17 @@ bool serves_exists(const PlannerInfo *root, const SearchGoal &goal)
 	return false;
 }
 
-FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &paths, List *tested)
+FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const FilterPaths &paths, List *tested,
+							 List *answered)
 {
 	constexpr double kRowsInTightRange = 50; /* however large the table is */
 	const RelOptInfo *rel = goal.form.index->rel;
 	const double nodes = index_rows(root, rel, goal.form.index);
-	QualCost filter;
-	cost_qual_eval(&filter, quals_of(paths, filter_of(goal, tested)).quals, root);
+	const auto operators_of = [&](const List *conditions) {
+		QualCost cost;
+		cost_qual_eval(&cost, quals_of(paths, filter_of(goal, conditions)).quals, root);
+		return cpu_operator_cost > 0 ? cost.per_tuple / cpu_operator_cost : 0;
+	};
 	return {
 		.limit = serves_exists(root, goal) ? 1 : rows_of_goal(root, goal),
 		.ahead = rows_ahead(root),
@@ -176,7 +180,8 @@ FilterEstimates estimates_of(PlannerInfo *root, const SearchGoal &goal, const Fi
 		.reach = std::min(nodes * goal.reach, has_tight_bound(goal) ? kRowsInTightRange : nodes),
 		.matches = matches_of(root, goal, tested),
 		.members = bitmap_rows(rel, paths.bitmap),
-		.operators = cpu_operator_cost > 0 ? filter.per_tuple / cpu_operator_cost : 0,
+		.operators = operators_of(tested),
+		.answered = operators_of(answered),
 	};
 }
 
@@ -225,6 +230,16 @@ bool is_left_by_a_bitmap(const RelOptInfo *rel, const RestrictInfo *info, const 
 			rel->lateral_relids != nullptr)
 			return true;
 	return false;
+}
+
+List *answered_by_bitmaps(const RelOptInfo *rel, const List *conditions, const List *custom_plans)
+{
+	List *answered = NIL;
+	ListCell *cell;
+	foreach (cell, conditions)
+		if (!is_left_by_a_bitmap(rel, lfirst_node(RestrictInfo, cell), custom_plans))
+			answered = lappend(answered, lfirst(cell));
+	return answered;
 }
 
 /* For each qual of the plan, the kTest bits. */
@@ -369,7 +384,7 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 		.examples = goal.form.examples,
 		.by_cosine = goal.form.by_cosine,
 		.guarded = hides_rows(root),
-		.estimates = estimates_of(root, goal, filter, tested),
+		.estimates = estimates_of(root, goal, filter, tested, answered_by_bitmaps(rel, tested, custom_plans)),
 		.matches_without_lists = filter.lists != NIL ? matches_of(root, goal, without_lists(filter.lists, tested)) : 0,
 		.spec = spec_of(root, rel, goal),
 	};

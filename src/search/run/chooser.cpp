@@ -12,7 +12,7 @@ namespace vecext::search {
 namespace {
 
 /* Matches often lie near the query, which no estimate knows. So a walk gets one part in so many before a dear step. */
-constexpr double kHeadStart = 6;
+constexpr double kHeadStart = 4;
 /* A walk may cost so many times the exact strategy, however near its end seems. */
 constexpr double kMostPatience = 1.5;
 /* A walk is more often late than early, so a bitmap is worth a little more than it is expected to save. */
@@ -60,9 +60,12 @@ double Chooser::expected_walk(bool is_steered) const
 	return walk_cost(share(), is_steered ? std::min(known_.members / known_.nodes, 1.0) : 1);
 }
 
-/* A walk that is overdue is expected to go on for twice its delay. */
+/* A walk that is overdue is expected to go on for twice its delay. One that has its matches only looks for nearer ones. */
 double Chooser::rest_of_walk() const
 {
+	constexpr double kMetPerNeeded = 2.5, kLeastRest = 0.5;
+	if (found_ >= situation_.index.needed)
+		return spent_ * std::max(kMetPerNeeded * situation_.index.needed / found_ - 1, kLeastRest);
 	double total = expected_walk(listing_.has_value());
 	if (found_ >= kTellingHits)
 		total = std::min(total, spent_ * situation_.index.needed / found_);
@@ -73,7 +76,7 @@ double Chooser::listing_cost() const
 {
 	if (!has_bitmap() || listing_.has_value())
 		return 0;
-	return std::max(known_.members * TableCosts::kListedRow, 2 * failed_budget_);
+	return std::max(known_.members * listed_row(), 2 * failed_budget_);
 }
 
 /* A bitmap that promises to pay gets more than it should need. */
@@ -82,7 +85,8 @@ double Chooser::listing_budget() const
 	return std::max(2 * listing_cost(), kStatementCost);
 }
 
-/* Until they are listed, members are taken to lie anywhere in the table. */
+/* Until they are listed, members are taken to lie anywhere in the table. What the indexes answer is tested again only
+ * after the other conditions, if at all. */
 double Chooser::measuring_cost() const
 {
 	const TableCosts &table = situation_.table;
@@ -91,7 +95,9 @@ double Chooser::measuring_cost() const
 	if (!has_bitmap())
 		return table.scan(known_) + known_.rows * table.test + distances;
 	const double pages = listing_ ? listing_->pages : -known_.pages * std::expm1(-members / known_.pages);
-	const double row = TableCosts::kRow + (listing_ && !listing_->has_whole_filter ? table.test : 0);
+	const double spared =
+		TableCosts::kOperator * known_.answered * std::max(1 - known_.matches / std::max(members, 1.0), 0.0);
+	const double row = TableCosts::kRow + (listing_ && !listing_->has_whole_filter ? table.test - spared : 0);
 	const double in_order = pages * table.page + members * row + distances;
 	if ((listing_ && listing_->is_lossy) || std::isinf(index.bound))
 		return in_order;
@@ -131,7 +137,7 @@ bool Chooser::list(double budget)
 		sample_ = {};
 		draws_ = 0;
 	} else {
-		known_.members = std::max(known_.members, std::min(budget / TableCosts::kListedRow, known_.rows));
+		known_.members = std::max(known_.members, std::min(budget / listed_row(), known_.rows));
 	}
 	known_.matches = known_.members * std::min(passing, 1.0);
 	believe_sample();
@@ -141,7 +147,7 @@ bool Chooser::list(double budget)
 /* Growing budgets let a small part of an intersection win. */
 bool Chooser::list_at_any_cost()
 {
-	while (has_bitmap() && !listing_ && listing_budget() < known_.rows * TableCosts::kListedRow)
+	while (has_bitmap() && !listing_ && listing_budget() < known_.rows * listed_row())
 		list(listing_budget());
 	try_shrinking(measuring_cost());
 	return listing_ || list(HUGE_VAL);
@@ -161,7 +167,7 @@ bool Chooser::try_listing()
 	const double cost = listing_cost(), lazy = rest_of_walk();
 	const double steered = lazy * expected_walk(true) / expected_walk(false);
 	const bool pays = (is_selective() && std::min((cost + measuring_cost()) / kRiskOfWalk, cost + steered) < lazy) ||
-					  (cost < work_at_stake() && 4 * known_.members < known_.rows);
+					  (cost < std::min(work_at_stake(), lazy) && 4 * known_.members < known_.rows);
 	const double budget = pays && 2 * cost <= affordable() ? listing_budget() : work_at_stake() / 2;
 	if (budget <= 3 * failed_budget_)
 		return false;
@@ -238,13 +244,17 @@ bool Chooser::is_forced() const
 	return situation_.forced != kChooseStrategy && (forced != Strategy::kAmong || !std::isinf(situation_.index.among));
 }
 
-void Chooser::expect_members(double share)
+void Chooser::learn_keys(const TableCosts &table, double members, double listing)
 {
-	if (listing_ || is_forced())
+	situation_.table = table;
+	if (is_forced() || !has_bitmap())
 		return;
-	known_.members = std::max(share * known_.rows, 1.0);
-	known_.matches = std::min(known_.matches, known_.members);
 	failed_budget_ = next_turn_ = 0;
+	if (listing_)
+		return;
+	known_.members = std::max(members * known_.rows, 1.0);
+	known_.matches = std::min(known_.matches, known_.members);
+	known_.listing = listing;
 }
 
 void Chooser::give_up()

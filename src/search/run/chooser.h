@@ -8,7 +8,7 @@
  *   - The walk reports its work. Each time that has grown, the other side gets a turn with a part of that work.
  *   - A turn lists the bitmap within its budget. A finished bitmap steers the walk.
  *   - A turn also tests random rows. That prices the exact strategy without running it.
- *   - The walk is given up when its rest looks dearer than that price. It is allowed at least a sixth of the price,
+ *   - The walk is given up when its rest looks dearer than that price. It is allowed at least a quarter of the price,
  *     and at most one and a half times the price.
  *
  * Estimates only decide who starts, so a wrong one costs a small factor. This is the ski rental problem with a
@@ -44,20 +44,23 @@ constexpr int kChooseStrategy = -1;
 
 /* What the planner knew. The *filter* is all conditions but the bound and the @@ or && that the index answers. */
 struct FilterEstimates {
-	double limit;     /* rows wanted, 0 when unknown */
-	double ahead;     /* of these, rows that are read beyond a LIMIT */
-	double read;      /* rows that are likely to be read of those wanted, 0 when unknown */
-	double rows;      /* of the table */
-	double pages;     /* of the table, at least 1 */
-	double nodes;     /* rows of the index: fewer where it is partial */
-	double reach;     /* of these, the rows within the range; all without one */
-	double matches;   /* rows that pass the filter */
-	double members;   /* of the bitmap; negative without one */
-	double operators; /* what the filter costs for a row, in simple operators */
+	double limit;        /* rows wanted, 0 when unknown */
+	double ahead;        /* of these, rows that are read beyond a LIMIT */
+	double read;         /* rows that are likely to be read of those wanted, 0 when unknown */
+	double rows;         /* of the table */
+	double pages;        /* of the table, at least 1 */
+	double nodes;        /* rows of the index: fewer where it is partial */
+	double reach;        /* of these, the rows within the range; all without one */
+	double matches;      /* rows that pass the filter */
+	double members;      /* of the bitmap; negative without one */
+	double operators;    /* what the filter costs for a row, in simple operators */
+	double answered = 0; /* of these, the part that the bitmap's indexes answer */
+	double listing = 1;  /* what a member costs to list, in rows of a B-tree */
 };
 
 struct TableCosts {
-	static constexpr double kListedRow = 70;    /* of a bitmap */
+	static constexpr double kOperator = 10;
+	static constexpr double kListedRow = 70;    /* that a B-tree gives to a bitmap */
 	static constexpr double kLookup = 40;       /* in one */
 	static constexpr double kRow = 120;         /* on a page at hand */
 	static constexpr double kScannedPage = 800; /* beyond `page`, because a scan of the table prefetches no row */
@@ -65,7 +68,7 @@ struct TableCosts {
 	TableCosts() = default;
 	/* `uncached` is the share of the table that shared buffers have no room for. */
 	TableCosts(double operators, double uncached)
-		: test(10 * operators), page(600 + 2000 * uncached), fetch(page + 3 * kRow + test)
+		: test(kOperator * operators), page(600 + 2000 * uncached), fetch(page + 3 * kRow + test)
 	{
 	}
 
@@ -131,8 +134,9 @@ public:
 	void begin(const Situation &situation, double work);
 	/* Gives the table its turn. `found` are the walk's matches. False if the walk must stop for strategy(). */
 	bool lets_walk(double work, double found);
-	/* The keys of the bitmap have become known. They give this share of the rows, and earlier failures say nothing. */
-	void expect_members(double share);
+	/* The keys of the filter have become known, so earlier failures to list say nothing. `members` is a share of the
+	 * rows, and `listing` is as in FilterEstimates. */
+	void learn_keys(const TableCosts &table, double members, double listing);
 	/* Chooses an exact strategy, after a walk that could not find all rows. */
 	void give_up();
 
@@ -154,6 +158,7 @@ private:
 	double shortest_walk() const;
 	double expected_walk(bool is_steered) const;
 	double rest_of_walk() const;
+	double listed_row() const { return known_.listing * TableCosts::kListedRow; }
 	double listing_cost() const;
 	double listing_budget() const;
 	double affordable() const;

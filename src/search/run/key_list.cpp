@@ -31,7 +31,7 @@ struct FetchedKeys {
 	MemoryContext memory;
 	bool is_shared = false;
 	double limit = 0; /* of the last fetch */
-	double lookups = 0;
+	double lookups = 0, hits = 0;
 	Datum *keys = nullptr;
 	int count = 0;
 	Slot *slots = nullptr; /* null until all keys are fetched */
@@ -187,12 +187,14 @@ const Plan *KeyList::pending_plan() const
 /* A subquery may read a whole table for few keys. */
 double KeyList::fetch_cost(double most) const
 {
-	constexpr double kCostOfLookup = 2; /* in the planner's unit */
+	/* In the planner's unit. It takes a TIDBitmap to cost almost nothing. */
+	constexpr double kCostOfLookup = 2, kCostOfHashedRow = 0.3;
 	const Plan *plan = pending_plan();
 	if (plan == nullptr)
 		return 0;
 	const double run = plan->total_cost + uncounted_cost_ - plan->startup_cost;
-	const double planned = plan->startup_cost + run * std::min(most / plan->plan_rows, 1.0);
+	const double hashed = IsA(plan, BitmapHeapScan) ? outerPlan(plan)->plan_rows : 0;
+	const double planned = plan->startup_cost + hashed * kCostOfHashedRow + run * std::min(most / plan->plan_rows, 1.0);
 	const double cost = std::max(std::min(most, 2 * length()) / kKeysPerLookup, planned / kCostOfLookup);
 	return most < length() ? 2 * cost : cost; /* the next step reads those keys again */
 }
@@ -213,10 +215,16 @@ void KeyList::fetch_within(double lookups)
 
 bool KeyList::matches(ExprContext *context)
 {
+	constexpr double kMostForesight = 3;
 	if (fetched_->slots == nullptr)
-		fetch_within(lookup_ != nullptr ? fetched_->lookups++ : HUGE_VAL);
-	if (fetched_->slots == nullptr)
-		return ExecQual(lookup_, context);
+		fetch_within(lookup_ != nullptr
+						 ? fetched_->lookups++ * std::clamp(returned_ / (fetched_->hits + 1), 1.0, kMostForesight)
+						 : HUGE_VAL);
+	if (fetched_->slots == nullptr) {
+		const bool is_hit = ExecQual(lookup_, context);
+		fetched_->hits += is_hit;
+		return is_hit;
+	}
 	if (fetched_->count == 0)
 		return false;
 	bool is_null;
@@ -228,6 +236,7 @@ bool KeyList::matches(ExprContext *context)
 
 double KeyList::share(double key_share, const ExpectedRows &rows)
 {
+	returned_ = std::max(returned_, rows.returned);
 	if (fetched_->limit == 0 && lookup_ != nullptr)
 		fetch_within(std::min(rows.tested, rows.wanted / std::min(length() * key_share, 1.0)) / 2);
 	else if (fetched_->limit == 0)

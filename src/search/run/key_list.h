@@ -9,7 +9,7 @@
  *
  * A search tests few rows if most rows pass, so a long list can cost more than the search. EXISTS has a second plan
  * that looks up one row's key. With such a lookup, the list is fetched as far as the expected lookups repay. More is
- * fetched whenever the lookups have cost as much. Without a lookup, it is fetched once any row is expected or tested.
+ * fetched whenever the lookups have cost as much, and sooner while few of them find their key. Without a lookup, it is fetched once any row is expected or tested.
  */
 #pragma once
 
@@ -21,8 +21,9 @@ struct FetchedKeys;
 
 /* By a search. */
 struct ExpectedRows {
-	double wanted = 0;
-	double tested = 0; /* at most */
+	double returned = 0; /* 0 when unknown */
+	double wanted = 0;   /* to pass, before it returns those */
+	double tested = 0;   /* at most */
 };
 
 /* It lives in the executor's memory. */
@@ -61,6 +62,7 @@ private:
 	ExprState *operand_, *lookup_, *array_expression_ = nullptr;
 	PlanState *parent_, *subquery_ = nullptr;
 	Bitmapset *parameters_;
+	double returned_ = 0;     /* see ExpectedRows */
 	Cost uncounted_cost_ = 0; /* of the subquery */
 	Oid type_, collation_;
 	bool lets_all_pass_; /* until it is fetched */

@@ -10,6 +10,11 @@
 
 #include "search/run/list_filter.h"
 
+extern "C" {
+#include "catalog/pg_am_d.h"
+#include "utils/rel.h"
+}
+
 #include "candidates/source.h"
 #include "search/run/custom_node.h"
 
@@ -330,20 +335,23 @@ double ListFilter::share(const ExpectedRows &rows) const
 BitmapSize ListFilter::size_of(PlanState *bitmap, double rows) const
 {
 	if (IsA(bitmap, BitmapIndexScanState)) {
-		BitmapSize size = {bitmap->plan->plan_rows / rows, 0};
+		BitmapSize size = {bitmap->plan->plan_rows / rows, 0, 0};
 		ListCell *cell;
 		foreach (cell, terms_of_scan(scans_, bitmap))
 			if (lfirst(cell) != nullptr && filter_node_at(cell).keys != nullptr)
 				correct_size(filter_node_at(cell), scan_->ps_ExprContext, rows, &size);
 		size.members = std::min(size.members, 1.0);
+		const bool is_btree = castNode(BitmapIndexScanState, bitmap)->biss_RelationDesc->rd_rel->relam == BTREE_AM_OID;
+		size.work = size.members * (is_btree ? 1 : kRowsPerHashed) + size.keys * kRowsPerKey;
 		return size;
 	}
 	check_stack_depth();
 	const bool is_or = IsA(bitmap, BitmapOrState);
-	BitmapSize all = {is_or ? 0.0 : 1.0, 0};
+	BitmapSize all = {is_or ? 0.0 : 1.0, is_or ? 0.0 : HUGE_VAL, 0};
 	for (PlanState *part : parts_of_bitmap(bitmap)) {
 		const BitmapSize size = size_of(part, rows);
 		all.members = is_or ? std::min(all.members + size.members, 1.0) : all.members * size.members;
+		all.work = is_or ? all.work + size.work : std::min(all.work, size.work);
 		all.keys += size.keys;
 	}
 	return all;

@@ -12,6 +12,7 @@
  */
 #pragma once
 
+#include <algorithm>
 #include <span>
 
 #include "search/run/key_list.h"
@@ -38,11 +39,18 @@ List *branches_of(const void *condition);
 /* Those of BitmapAnd or BitmapOr. */
 std::span<PlanState *> parts_of_bitmap(PlanState *bitmap);
 
-/* The first two are shares of the table's rows. */
+/* What a row in a TIDBitmap costs, and a descent for a key. The unit is a row that a B-tree lists. */
+constexpr double kRowsPerHashed = 3, kRowsPerKey = 6;
+
+/* The first three are shares of the table's rows. */
 struct BitmapSize {
 	double members;
+	double work;           /* of listing it, in that unit; an intersection needs only its cheapest part */
 	double keys;           /* of lists, that its index scans look up */
 	double fetch_cost = 0; /* of the rest of its lists, in lookups; only for a single scan */
+
+	/* Growing budgets find out the cost of a small intersection sooner than a high price would. */
+	double work_per_member() const { return work > members ? std::min(work / members, kRowsPerHashed) : 1; }
 };
 
 constexpr int kNoTerm = -1;

@@ -123,8 +123,8 @@ struct BitmapReader {
 
 	FilteredSearch &search;
 	const FilterEstimates &table;
-	/* A TIDBitmap of so many rows would fit work_mem without becoming lossy. */
-	double room = std::min<double>(tbm_calculate_entries(Size{1024} * work_mem), 1 << 20);
+	/* So many listed rows fit work_mem while they are sorted. */
+	double room = std::min<double>(1024.0 * work_mem / (2 * sizeof(pg::Row)), 1 << 22);
 	bool has_left_out = false;
 	bool lacked_budget = false; /* for a part that might have been worth its cost */
 
@@ -172,7 +172,7 @@ struct BitmapReader {
 
 	std::optional<Part> read_scan(ListedScan &scan, double most)
 	{
-		constexpr double kRowsPerKey = 6, kRowsPerLookup = 40, kRowsPerHashed = 1.9, kRowsWorthSample = 8000;
+		constexpr double kRowsPerLookup = 40, kRowsWorthSample = 8000;
 		if (scan.has_ended)
 			return part_of(scan);
 		BitmapIndexScanState *node = scan.node;
@@ -202,7 +202,7 @@ struct BitmapReader {
 		return Part{expected, reinterpret_cast<TIDBitmap *>(MultiExecProcNode(&node->ss.ps))};
 	}
 
-	static void release(Part &part) { part.bitmap != nullptr ? tbm_free(part.bitmap) : pfree(part.listed.begin()); }
+	static void release(Part part) { part.bitmap != nullptr ? tbm_free(part.bitmap) : pfree(part.listed.begin()); }
 
 	static TIDBitmap *as_bitmap(Part &part)
 	{
@@ -242,28 +242,35 @@ struct BitmapReader {
 		return std::max(1 - search.bitmap.lists->size_of(plan, search.query.estimates.rows).members, kLeast);
 	}
 
-	/* A union needs all of its parts, and an intersection any. A further part must spare as much as it costs. */
-	std::optional<Part> combine(std::span<PlanState *> plans, bool is_union, double most)
+	std::optional<Part> unite(std::span<PlanState *> plans, double most)
+	{
+		constexpr size_t kMostLists = 16; /* each is merged with all earlier ones */
+		std::optional<Part> all = read(plans.front(), most);
+		for (size_t i = 1; all && i < plans.size(); i++)
+			if (std::optional<Part> part = read(plans[i], most - all->count))
+				merge(*all, *part, true, plans.size() <= kMostLists);
+			else
+				release(*std::exchange(all, std::nullopt));
+		return all;
+	}
+
+	/* It begins with the first part that fits the budget. Each other one must spare as much as it costs. */
+	std::optional<Part> intersect(std::span<PlanState *> plans, double most)
 	{
 		constexpr double kRowsPerRecheck = 12;
-		constexpr size_t kMostLists = 16; /* each is merged with all earlier ones */
 		std::optional<Part> all;
-		for (PlanState *plan : plans) {
-			const double worth = all && !is_union ? kRowsPerRecheck * all->count * rejected_share(plan) : HUGE_VAL;
-			const double budget = !all ? most : is_union ? most - all->count : std::min(2 * most, worth);
-			std::optional<Part> part = read(plan, budget);
+		const auto first =
+			std::ranges::find_if(plans, [&](PlanState *plan) { return (all = read(plan, most)).has_value(); });
+		for (size_t i = 0; all && i < plans.size(); i++) {
+			if (plans[i] == *first)
+				continue;
+			const double worth = kRowsPerRecheck * all->count * rejected_share(plans[i]),
+						 budget = 2 * most - all->count;
+			std::optional<Part> part = read(plans[i], std::min(budget, worth));
+			if (part)
+				merge(*all, *part, false, true);
 			has_left_out |= !part;
-			if (!part && is_union) {
-				if (all)
-					release(*all);
-				return std::nullopt;
-			}
-			if (!part)
-				lacked_budget |= budget < worth;
-			else if (all)
-				merge(*all, *part, is_union, plans.size() <= kMostLists);
-			else
-				all = part;
+			lacked_budget |= !part && budget < worth;
 		}
 		return all;
 	}
@@ -279,7 +286,8 @@ struct BitmapReader {
 		bms_free(std::exchange(plan->chgParam, nullptr));
 		if (plan->instrument != nullptr)
 			InstrStartNode(plan->instrument);
-		const std::optional<Part> all = combine(parts_of_bitmap(plan), IsA(plan, BitmapOrState), most);
+		const std::optional<Part> all =
+			IsA(plan, BitmapOrState) ? unite(parts_of_bitmap(plan), most) : intersect(parts_of_bitmap(plan), most);
 		if (plan->instrument != nullptr)
 			InstrStopNode(plan->instrument, 0);
 		return all;

@@ -16,12 +16,21 @@ namespace vecext::search {
 
 namespace {
 
+BitmapSize size_of_bitmap(const FilteredSearch &search)
+{
+	const PlanBitmap &bitmap = search.bitmap;
+	return bitmap.plans != NIL
+			   ? bitmap.lists->size_of(static_cast<PlanState *>(linitial(bitmap.plans)), search.query.estimates.rows)
+			   : BitmapSize{};
+}
+
 /* A plan may have been made when the table was empty. Asking for its size is a system call, so a plain search of a
  * large table does without. */
 FilterEstimates estimates_for_today(const FilteredSearch &search)
 {
 	constexpr double kLargeTable = 500; /* rows for each one wanted */
 	FilterEstimates estimates = search.query.estimates;
+	estimates.listing = size_of_bitmap(search).work_per_member();
 	if (search.plan.quals == nullptr && estimates.limit > 0 && estimates.rows > kLargeTable * estimates.limit)
 		return estimates;
 	const double pages = std::max<double>(RelationGetNumberOfBlocks(search.table->relation), 1);
@@ -53,11 +62,19 @@ double Race::work(const candidates::IndexCosts &index, double fetch) const
 		   count(&Stats::rescored) * index.per.rescored;
 }
 
+/* A row needs a lookup until the keys are known. */
+TableCosts Race::table_costs() const
+{
+	constexpr double kOperatorsPerLookup = 150;
+	return {search_.query.estimates.operators + (lacks_keys_ ? kOperatorsPerLookup : 0),
+			std::max(1 - NBuffers / chooser.known().pages, 0.0)};
+}
+
 void Race::begin(const WalkOffer &offer)
 {
 	constexpr double kMostRowsOnRequest = 1000;
 	const ScanQuery &query = search_.query;
-	const TableCosts table(query.estimates.operators, std::max(1 - NBuffers / chooser.known().pages, 0.0));
+	const TableCosts table = table_costs();
 	const bool filtered = search_.plan.filter != nullptr;
 	/* These settings ask for the index, as in pgvector. */
 	const bool is_asked_for = (!enable_seqscan || !enable_sort) && !query.begun && offer.sought <= kMostRowsOnRequest;
@@ -79,12 +96,10 @@ void Race::begin(const WalkOffer &offer)
 bool Race::is_spent(const candidates::Effort &effort)
 {
 	const Situation &situation = chooser.situation();
-	const PlanBitmap &bitmap = search_.bitmap;
-	if (lacks_keys_ && bitmap.plans != NIL && !bitmap.lists->lacks_keys()) {
+	if (lacks_keys_ && !search_.bitmap.lists->lacks_keys()) {
 		lacks_keys_ = false;
-		chooser.expect_members(
-			bitmap.lists->size_of(static_cast<PlanState *>(linitial(bitmap.plans)), search_.query.estimates.rows)
-				.members);
+		const BitmapSize size = size_of_bitmap(search_);
+		chooser.learn_keys(table_costs(), size.members, size.work_per_member());
 	}
 	const double uncounted = static_cast<double>(effort.uncounted_nodes) * situation.index.per.node;
 	if (yields_before(uncounted) ||
@@ -103,8 +118,8 @@ bool Race::yields_before(double step)
 	if (rival == nullptr)
 		return false;
 	const Situation &situation = chooser.situation();
-	/* The rival computes a distance only for the rows that pass the filter. A lookup also earns a part of its list. */
-	constexpr double kKeyLookup = 6000;
+	/* The rival computes a distance only for the rows that pass the filter. Its lookups also earn a part of the list. */
+	constexpr double kKeyLookup = 4500;
 	const double row = situation.table.fetch + chooser.share() * situation.index.distance +
 					   (search_.bitmap.lists->lacks_keys() ? kKeyLookup : 0);
 	double rows = (work(situation.index, situation.table.fetch) + listing_work_ + step) / row;
@@ -143,7 +158,8 @@ void Race::hand_on(FilterEstimates &next) const
 std::optional<Listing> Race::list(double budget)
 {
 	PlanBitmap &bitmap = search_.bitmap;
-	listing_work_ = std::max(listing_work_, std::min(budget, chooser.known().members * TableCosts::kListedRow));
+	listing_work_ = std::max(
+		listing_work_, std::min(budget, chooser.known().members * chooser.known().listing * TableCosts::kListedRow));
 	if (budget > (bitmap.members != nullptr ? bitmap.budget : 0) && !yields_before(0) &&
 		make_bitmap(search_, chooser.known(), budget)) {
 		some_members_ = {};

@@ -29,6 +29,7 @@ private:
 	std::optional<Listing> list(double budget) override;
 	void draw(Sample &sample) override;
 	double work(const candidates::IndexCosts &index, double fetch) const;
+	TableCosts table_costs() const;
 	bool draw_member();
 	void test_random_row(Sample &sample, bool of_bitmap);
 
