@@ -92,8 +92,11 @@ ALTER POLICY mine ON note USING (EXISTS (SELECT FROM shared s WHERE s.doc = note
 SELECT is_right(nearest('owner < 3'), 0, '^(?!.*rows=30000)', 'a few rows are looked up in a long list');
 
 ALTER POLICY mine ON note USING (:exists);
+SELECT matches(plan_of(nearest(), 2), 'Seq Scan on access[^\n]*never executed', 'no table is scanned for a few lookups');
+SET enable_seqscan = off;
 SELECT matches(plan_of(nearest(), 2), 'actual rows=51[23](\.00)? loops=1\)', 'only the start of a long list is fetched');
 SELECT is_right(nearest('id % 100 < 1'), 2, 'on access[^\n]* loops=2\)', 'the rest follows after many lookups');
+RESET enable_seqscan;
 SELECT is_right(nearest() || ' FOR UPDATE', 200, 'exact over bitmap', 'FOR UPDATE');
 
 -- A simple IN is looked up too. Other subqueries must stay whole.
@@ -354,6 +357,7 @@ FROM unnest(ARRAY['doc IN (SELECT doc FROM counted)', 'EXISTS (SELECT FROM count
 SELECT reads_few_keys('doc IN (SELECT doc FROM counted)', format('SELECT s.id FROM unnest(ARRAY[q(), q() * q()]) x, LATERAL
 	(SELECT id FROM note WHERE v <-> x < (SELECT %s) ORDER BY id LIMIT 5) s', bound)) FROM unnest('{0.08, 0.8}'::float8[]) bound;
 SELECT reads_few_keys('doc = ANY (ARRAY(SELECT doc FROM counted))', nearest('v <-> q() < 0.0001'));
+SELECT is_right('SELECT id FROM note WHERE v <-> q() < 0.8 ORDER BY id LIMIT 5', 2, 'Vector Switch', 'a rival shares the keys of an array');
 SELECT is_right(nearest('v <-> q() < 0.1'), 2, 'Vector Search', 'a list that the first row within the bound fetches');
 ALTER POLICY mine ON note USING (true);
 SELECT reads_few_keys('true', 'WITH allowed AS (SELECT * FROM note WHERE owner = 1 OR doc IN (SELECT doc FROM counted))

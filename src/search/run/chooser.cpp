@@ -168,7 +168,9 @@ bool Chooser::try_listing()
 	const double steered = lazy * expected_walk(true) / expected_walk(false);
 	const bool pays = (is_selective() && std::min((cost + measuring_cost()) / kRiskOfWalk, cost + steered) < lazy) ||
 					  (cost < std::min(work_at_stake(), lazy) && 4 * known_.members < known_.rows);
-	const double budget = pays && 2 * cost <= affordable() ? listing_budget() : work_at_stake() / 2;
+	const double budget = pays && 2 * cost <= affordable()
+							  ? std::min(listing_budget(), std::max(kRiskOfWalk * lazy, kStatementCost))
+							  : work_at_stake() / 2;
 	if (budget <= 3 * failed_budget_)
 		return false;
 	list(budget);

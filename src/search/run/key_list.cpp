@@ -84,7 +84,7 @@ FetchedKeys *create_keys(const EState *execution)
  * operators of JSON like plain comparisons, which are the leakproof ones. */
 Cost uncounted_cost(const Plan *plan)
 {
-	constexpr double kDearConditions = 6;
+	constexpr double kDearConditions = 3;
 	check_stack_depth();
 	if (plan == nullptr)
 		return 0;
@@ -199,11 +199,15 @@ double KeyList::fetch_cost(double most) const
 	return most < length() ? 2 * cost : cost; /* the next step reads those keys again */
 }
 
-/* Takes the longest step that costs no more than so many lookups. */
+/* Takes the longest step that costs no more than so many lookups. Steps guard against a list that is longer than
+ * expected. They cannot where a scan of a table or a bitmap makes the cost. */
 void KeyList::fetch_within(double lookups)
 {
 	constexpr double kCheap = 2 * kFirstFetch / kKeysPerLookup;
-	double most = lookup_ != nullptr ? std::max(fetched_->limit * kFetchGrowth, kFirstFetch) : HUGE_VAL;
+	const Plan *plan = pending_plan();
+	const bool can_stop_early =
+		lookup_ != nullptr && (plan == nullptr || (uncounted_cost_ == 0 && !IsA(plan, BitmapHeapScan)));
+	double most = can_stop_early ? std::max(fetched_->limit * kFetchGrowth, kFirstFetch) : HUGE_VAL;
 	const double budget =
 		lets_all_pass_ ? lookups * kLookupsPerJoinedRow + (most < length() ? 0 : kCheap) : lookups + kCheap;
 	if (fetched_->slots != nullptr || fetch_cost(most) > budget)

@@ -9,7 +9,8 @@
  *
  * A search tests few rows if most rows pass, so a long list can cost more than the search. EXISTS has a second plan
  * that looks up one row's key. With such a lookup, the list is fetched as far as the expected lookups repay. More is
- * fetched whenever the lookups have cost as much, and sooner while few of them find their key. Without a lookup, it is fetched once any row is expected or tested.
+ * fetched whenever the lookups have cost as much, and sooner while few of them find their key. Without a lookup,
+ * it is fetched once any row is expected or tested.
  */
 #pragma once
 

@@ -119,6 +119,8 @@ struct BitmapReader {
 		double count;                     /* at most, or an estimate */
 		TIDBitmap *bitmap;                /* null: they are listed */
 		ArenaVector<pg::Row> listed = {}; /* ascending */
+
+		double work() const { return count * (bitmap != nullptr ? kRowsPerHashed : 1); }
 	};
 
 	FilteredSearch &search;
@@ -261,12 +263,13 @@ struct BitmapReader {
 		std::optional<Part> all;
 		const auto first =
 			std::ranges::find_if(plans, [&](PlanState *plan) { return (all = read(plan, most)).has_value(); });
+		double spent = all ? all->work() : 0;
 		for (size_t i = 0; all && i < plans.size(); i++) {
 			if (plans[i] == *first)
 				continue;
-			const double worth = kRowsPerRecheck * all->count * rejected_share(plans[i]),
-						 budget = 2 * most - all->count;
+			const double worth = kRowsPerRecheck * all->count * rejected_share(plans[i]), budget = 2 * most - spent;
 			std::optional<Part> part = read(plans[i], std::min(budget, worth));
+			spent += part ? part->work() : 0;
 			if (part)
 				merge(*all, *part, false, true);
 			has_left_out |= !part;

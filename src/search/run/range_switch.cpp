@@ -161,13 +161,15 @@ void give_budget(PlanState *node, RangeSwitchState &state, Bitmapset **relations
 		give_budget(outerPlanState(node), state, relations);
 }
 
-/* PostgreSQL would hash a subquery's whole list for the first row, while the search's conditions can look keys up. */
+/* PostgreSQL would hash a subquery's whole list for the first row, and compare each row with all keys of an ARRAY
+ * subquery. The search's conditions look keys up or hash them. */
 void share_conditions(ExprState *conditions, int relation, const RangeSwitchState &state)
 {
 	ListCell *cell = nullptr;
 	foreach (cell, state.scans)
 		if (auto *scan = static_cast<PlanState *>(lfirst(cell));
-			IsA(scan, IndexScanState) && relation_of(scan) == relation && scan->subPlan != NIL)
+			IsA(scan, IndexScanState) && relation_of(scan) == relation &&
+			(scan->subPlan != NIL || !bms_is_empty(pull_paramids(reinterpret_cast<Expr *>(scan->plan->qual)))))
 			reinterpret_cast<BudgetedScan *>(scan->qual)->quals = conditions;
 }
 
