@@ -2,6 +2,7 @@
 #
 # Each scene has another last writer.
 
+import contextlib
 import errno
 import os
 import random
@@ -148,6 +149,30 @@ def test_a_commit_from_sql_does_not_fit(cluster):
         insert = f"BEGIN ISOLATION LEVEL {level}; SET work_mem = '64MB'; INSERT INTO kept (id, vector) {rows}; COMMIT"
         assert "Insufficient storage" in node.psql_error(insert), level
     tap.same(count(node, "kept"), BATCH)
+    never_crashed(node)
+
+
+@pytest.mark.parametrize("schema", ["public", "qdrant"])
+def test_sessions_fill_the_disk_together(cluster, schema):
+    """Each commit would fit alone. They write through foreign tables, or through views. The guard needs time to cancel
+    them, which the headroom of a smaller disk would not give."""
+    node, names = on_disk(cluster.single(), 768).start(), [f"part{i}" for i in range(6)]
+    for name in names:
+        create(node, name, hnsw_config={"m": 0})
+    node.psql("IMPORT FOREIGN SCHEMA qdrant FROM SERVER vecextd INTO public")
+    take_space(node, leaving=190 * MB)
+    rows = "SELECT generate_series(1, 6000), array_fill(1, '{1024}')::vector"
+
+    def load(name):
+        insert = f"SET work_mem = '64MB'; INSERT INTO {schema}.{name} (id, vector) {rows}"
+        with contextlib.suppress(AssertionError):
+            node.psql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; {insert}; COMMIT")
+
+    with ThreadPoolExecutor(len(names)) as pool:
+        list(pool.map(load, names))
+    counts = {count(node, name) for name in names}
+    assert 0 in counts and counts <= {0, 6000}, counts
+    assert "No space left" not in node.log()
     never_crashed(node)
 
 
