@@ -371,6 +371,29 @@ ALTER TABLE note DISABLE ROW LEVEL SECURITY;
 SELECT is_right(joined(clauses), 2, 'Vector Search[^\n]*rows=10\M.*' || :'lookup', 'lookups: ' || clauses) FROM unnest(ARRAY[
 	:'odd_join', :'odd_join' || ' AND v <-> q() < 0.5', 'WHERE doc IN (SELECT doc FROM counted WHERE doc % 3 < 2)']) clauses;
 SELECT reads_few_keys('true', joined(:'odd_join'));
+SELECT is_right(joined(clauses), 2, '= ANY', 'a computed key: ' || clauses) FROM unnest(ARRAY[
+	'WHERE doc IN (SELECT doc + 1 FROM counted WHERE doc < 300)', 'WHERE doc IN (SELECT doc + 9000 FROM counted WHERE doc < 300)',
+	'JOIN counted c ON label = ''d'' || c.doc WHERE c.doc % 3 = 0']) clauses;
+-- A few owners have most rows on both sides, and none of those passes. A lookup of their keys is far from the average.
+CREATE TABLE crowded AS SELECT CASE WHEN i % 3 = 0 THEN 0 ELSE i END AS org, i % 3 > 0 AND i % 7 = 0 AS passes FROM generate_series(1, 30000) i;
+CREATE INDEX ON crowded (org);
+ALTER TABLE note ADD org int;
+UPDATE note SET org = CASE WHEN id % 3 = 0 THEN 0 ELSE id END;
+VACUUM ANALYZE crowded, note;
+GRANT SELECT ON crowded TO pg_monitor;
+CREATE FUNCTION crowded_rows_of(statement text) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+	read CONSTANT text := $q$SELECT sum(pg_stat_get_xact_tuples_returned(oid)) FROM pg_class WHERE relname ~ '^crowded'$q$;
+	before bigint;
+	after bigint;
+BEGIN
+	EXECUTE read INTO before;
+	PERFORM lines_of(statement, 2);
+	EXECUTE read INTO after;
+	RETURN after - before;
+END $$;
+SELECT cmp_ok(crowded_rows_of(joined(clauses)), '<', 70000::bigint, 'dear lookups earn the list: ' || clauses) FROM unnest(ARRAY[
+	'JOIN crowded USING (org) WHERE passes', 'WHERE id = 1 OR org IN (SELECT org FROM crowded WHERE passes)']) clauses;
 ALTER TABLE note ENABLE ROW LEVEL SECURITY;
 SELECT is_right(format('SELECT id FROM unnest(ARRAY[2, 200, 7, 300]) r, LATERAL (SELECT id FROM note WHERE %s LIMIT 5) s',
 		format('v <-> q() < (SELECT 0.8) AND (id %% 999 = 1 OR %s) ORDER BY %s', keys, sort)), 2, 'Vector Search', 'rescans: ' || keys || ', ' || sort)

@@ -37,11 +37,29 @@ struct KeyJoin {
 	List *further = NIL; /* SubLinks for the joins of the other table */
 };
 
+/* A bound on a distance has one, and an index may answer that approximately. */
+bool is_float_operator(Node *node)
+{
+	return IsA(node, OpExpr) && castNode(OpExpr, node)->opresulttype == FLOAT8OID;
+}
+
 /* Null unless the member is a column. */
 const RelOptInfo *table_of_member(const PlannerInfo *root, const EquivalenceMember *member)
 {
 	Expr *column = without_relabeling(member->em_expr);
 	return IsA(column, Var) && !member->em_is_child ? root->simple_rel_array[castNode(Var, column)->varno] : nullptr;
+}
+
+/* A key may also be computed from one table's columns. Beside a policy, it must not be able to leak a row. */
+const RelOptInfo *table_of_key(const PlannerInfo *root, const EquivalenceMember *member)
+{
+	auto *key = reinterpret_cast<Node *>(member->em_expr);
+	int table = 0;
+	const bool is_computed = bms_get_singleton_member(member->em_relids, &table) && !contain_subplans(key) &&
+							 !has_node(key, [](Node *node) { return IsA(node, PlaceHolderVar); }) &&
+							 !has_node(key, is_float_operator) && !contain_volatile_functions(key) &&
+							 (root->qual_security_level == 0 || !contain_leaked_vars(key));
+	return is_computed ? root->simple_rel_array[table] : table_of_member(root, member);
 }
 
 /* They include its policies. */
@@ -57,12 +75,6 @@ bool has_repeatable_scan(const PlannerInfo *root, const RelOptInfo *rel)
 	return table->rtekind == RTE_RELATION && table->relkind == RELKIND_RELATION && !table->inh &&
 		   table->tablesample == nullptr && bms_is_empty(rel->lateral_relids) && !is_missed_by_joins(root, rel) &&
 		   !contain_subplans(all_conditions(rel)) && !contain_volatile_functions(all_conditions(rel));
-}
-
-/* A bound on a distance has one, and an index may answer that approximately. */
-bool is_float_operator(Node *node)
-{
-	return IsA(node, OpExpr) && castNode(OpExpr, node)->opresulttype == FLOAT8OID;
 }
 
 Node *for_first_table(const void *expression, const RelOptInfo *rel)
@@ -142,7 +154,7 @@ struct JoinWalk {
 	bool add_join(const EquivalenceClass *equals, const EquivalenceMember *own, const EquivalenceMember *key,
 				  ArenaVector<KeyJoin> &joins) const
 	{
-		const RelOptInfo *rel = table_of_member(root, own), *other = table_of_member(root, key);
+		const RelOptInfo *rel = table_of_member(root, own), *other = table_of_key(root, key);
 		const Oid op = get_opfamily_member(linitial_oid(equals->ec_opfamilies), own->em_datatype, key->em_datatype,
 										   BTEqualStrategyNumber);
 		if (rel == nullptr || other == nullptr || equals->ec_broken || !can_list_keys(root, other) || !OidIsValid(op) ||

@@ -10,6 +10,7 @@
 #include "search/run/key_list.h"
 
 extern "C" {
+#include "executor/instrument.h"
 #include "executor/nodeSubplan.h"
 #include "optimizer/clauses.h"
 #include "optimizer/optimizer.h"
@@ -93,6 +94,15 @@ Cost uncounted_cost(const Plan *plan)
 	return uncounted_cost(outerPlan(plan)) + uncounted_cost(innerPlan(plan));
 }
 
+/* A node counts its rows only if it has an Instrumentation before it first runs. */
+bool count_rows(PlanState *node, void *counts)
+{
+	if (node->instrument == nullptr)
+		node->instrument = InstrAlloc(1, INSTRUMENT_ROWS, false);
+	*static_cast<List **>(counts) = lappend(*static_cast<List **>(counts), node->instrument);
+	return pg::walk_plan_state(node, count_rows, counts);
+}
+
 } /* namespace */
 
 Expr *without_relabeling(void *expression)
@@ -136,6 +146,10 @@ KeyList::KeyList(const ScalarArrayOpExpr *condition, Expr *lookup, PlanState *pa
 		array_expression_ = ExecInitExpr(list_, parent);
 		parameters_ = pull_paramids(list_);
 	}
+	if (lookup != nullptr && IsA(lookup, SubPlan))
+		count_rows(
+			static_cast<PlanState *>(list_nth(parent->state->es_subplanstates, castNode(SubPlan, lookup)->plan_id - 1)),
+			&lookup_counts_);
 	get_typlenbyvalalign(type_, &type_length_, &type_by_value_, &type_alignment_);
 	RegProcedure of_operand, of_key;
 	if (!get_op_hash_functions(condition->opno, &of_operand, &of_key))
@@ -217,18 +231,39 @@ void KeyList::fetch_within(double lookups)
 	fetch(most);
 }
 
+/* In usual lookups, by the buffers of this process and the rows of the lookup's plan. */
+double KeyList::work_so_far() const
+{
+	constexpr double kBuffersPerLookup = 4, kRowsPerLookup = 8;
+	double rows = 0;
+	ListCell *cell;
+	foreach (cell, lookup_counts_) {
+		const auto *counts = static_cast<const Instrumentation *>(lfirst(cell));
+		rows += counts->ntuples + counts->tuplecount + counts->nfiltered1 + counts->nfiltered2;
+	}
+	const int64 buffers = pgBufferUsage.shared_blks_hit + pgBufferUsage.shared_blks_read + pgBufferUsage.local_blks_hit;
+	return rows / kRowsPerLookup + static_cast<double>(buffers) / kBuffersPerLookup;
+}
+
+/* The planner knows only the average key. One key may have thousands of rows, and most candidates may have it. */
+bool KeyList::look_up(ExprContext *context)
+{
+	const double before = work_so_far();
+	const bool is_hit = ExecQual(lookup_, context);
+	fetched_->lookups += std::max(work_so_far() - before, 1.0);
+	fetched_->hits += is_hit;
+	return is_hit;
+}
+
 bool KeyList::matches(ExprContext *context)
 {
 	constexpr double kMostForesight = 3;
 	if (fetched_->slots == nullptr)
 		fetch_within(lookup_ != nullptr
-						 ? fetched_->lookups++ * std::clamp(returned_ / (fetched_->hits + 1), 1.0, kMostForesight)
+						 ? fetched_->lookups * std::clamp(returned_ / (fetched_->hits + 1), 1.0, kMostForesight)
 						 : HUGE_VAL);
-	if (fetched_->slots == nullptr) {
-		const bool is_hit = ExecQual(lookup_, context);
-		fetched_->hits += is_hit;
-		return is_hit;
-	}
+	if (fetched_->slots == nullptr)
+		return look_up(context);
 	if (fetched_->count == 0)
 		return false;
 	bool is_null;

@@ -53,6 +53,8 @@ private:
 	FetchedKeys *shared_keys() const;
 	bool has_keys_of(const KeyList &other) const;
 	const Plan *pending_plan() const;
+	double work_so_far() const;
+	bool look_up(ExprContext *context);
 	void fetch_within(double lookups);
 	void fetch(double most);
 	bool read_subquery(double most);
@@ -63,8 +65,9 @@ private:
 	ExprState *operand_, *lookup_, *array_expression_ = nullptr;
 	PlanState *parent_, *subquery_ = nullptr;
 	Bitmapset *parameters_;
-	double returned_ = 0;     /* see ExpectedRows */
-	Cost uncounted_cost_ = 0; /* of the subquery */
+	List *lookup_counts_ = NIL; /* the Instrumentation of each node in the lookup's plan */
+	double returned_ = 0;       /* see ExpectedRows */
+	Cost uncounted_cost_ = 0;   /* of the subquery */
 	Oid type_, collation_;
 	bool lets_all_pass_; /* until it is fetched */
 	int16 type_length_;
