@@ -5,6 +5,7 @@
 #include <cassert>
 #include <cmath>
 #include <numeric>
+#include <ranges>
 
 #include "core/batch/cells.h"
 #include "core/quantizer/normalise.h"
@@ -121,7 +122,26 @@ Status Clusters::add_centres(uint32_t rows, uint32_t wanted)
 	return with_team(options_, wanted, padded, size_t{rows} * 2 * sizeof(uint32_t), work);
 }
 
-/* Every search scans the outliers. So each of their clusters has at most as many rows as 16 usual lists. */
+/* Returns the square of the first row that is no outlier. `squares` is sorted, with the most unusual one first. Copies
+ * have a quota of their own, so that a few rows with many versions cannot take the places of all others. */
+template <class Squares> float Clusters::end_of_outliers(const Squares &squares, size_t quota)
+{
+	size_t distinct = 0, copies = 0;
+	auto first = squares.begin();
+	for (; distinct < quota; distinct++) {
+		const auto end = std::find_if(first + 1, squares.end(), [&](float square) { return square != *first; });
+		if (end == squares.end())
+			break;
+		if (const auto more = static_cast<size_t>(end - first) - 1; copies + more <= quota)
+			copies += more;
+		else
+			crowds_[crowd_count_++] = *first;
+		first = end;
+	}
+	return *first;
+}
+
+/* Every search scans the outliers. So each of their clusters has at most as many different rows as 16 usual lists. */
 void Clusters::learn_usual_squares()
 {
 	constexpr float kLeastFactor = 2 * 2;
@@ -129,12 +149,20 @@ void Clusters::learn_usual_squares()
 	const std::span squares(sample_squares_, sample_size_);
 	std::ranges::sort(squares);
 	const double share = std::min(kRowsPerRoot / std::sqrt(static_cast<double>(rows_)), kGreatestShare);
-	const auto tail = static_cast<size_t>(share * sample_size_);
+	const auto quota = static_cast<size_t>(share * sample_size_);
 	const float median = squares[sample_size_ / 2];
+	crowds_ = arena_.allocate<float>(2 * quota + 1);
 	if (coder_->metric() != Metric::kCosine)
-		greatest_square_ = std::max(median * kLeastFactor, squares[sample_size_ - 1 - tail]);
+		greatest_square_ = std::max(median * kLeastFactor, end_of_outliers(std::views::reverse(squares), quota));
 	if (coder_->metric() == Metric::kL2)
-		least_square_ = std::min(median / kLeastFactor, squares[tail]);
+		least_square_ = std::min(median / kLeastFactor, end_of_outliers(squares, quota));
+	std::sort(crowds_, crowds_ + crowd_count_);
+}
+
+bool Clusters::is_outlier(float square) const
+{
+	return (square > greatest_square_ || square < least_square_) &&
+		   !std::binary_search(crowds_, crowds_ + crowd_count_, square);
 }
 
 Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships) const
@@ -168,7 +196,7 @@ Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships)
 			const auto pairs = options_.lists_per_row > 1 ? find_nearest(2) : std::span<const batch::NearRow>();
 			for (const size_t i : numbers) {
 				Membership &row = memberships[first + i];
-				if (squares[i] > greatest_square_ || squares[i] < least_square_) {
+				if (is_outlier(squares[i])) {
 					row.home = static_cast<uint16_t>(count_ + (squares[i] < least_square_ ? 1 : 0));
 					continue;
 				}

@@ -60,7 +60,9 @@ private:
 
 	/* Returns the row's squared distance from the mean. */
 	float find_direction(const uint8_t *code, float *direction) const;
+	template <class Squares> float end_of_outliers(const Squares &squares, size_t quota);
 	void learn_usual_squares();
+	bool is_outlier(float square) const;
 	Status add_centres(uint32_t rows, uint32_t wanted);
 	void turn_away(uint32_t home, float *direction) const;
 
@@ -74,6 +76,9 @@ private:
 	int8_t *sample_ = nullptr, *centres_ = nullptr; /* rounded rows */
 	float *direction_ = nullptr, *sample_squares_ = nullptr;
 	float least_square_ = 0, greatest_square_ = HUGE_VALF; /* of the rows that are no outliers */
+	/* The sorted squares of outliers with too many copies for their cluster. They go by their direction. */
+	float *crowds_ = nullptr;
+	uint32_t crowd_count_ = 0;
 };
 
 } /* namespace vecext::ivf */
