@@ -135,7 +135,22 @@ bool SegmentScan::scan(uint32_t count, ScanBounds bounds, RowTest &test, ArenaVe
 		reader.read_ahead(ahead_);
 	}
 	scanned_ += count;
-	return std::ranges::all_of(lists, [&](const RankedList &list) { return scan_list(list, bounds, test, near); });
+	bool has_near_list = false;
+	for (size_t i = 0; i < lists.size(); i++) {
+		Leads leads;
+		if (!scan_list(lists[i], bounds, test, near, leads))
+			return false;
+		if (leads.all <= lists[i].blocks * kBlockSlots / 4)
+			continue;
+		const bool is_ranked = i + count >= lists.size();
+		lost_ += leads.are_lost() && is_ranked ? 1 : 0;
+		has_near_list |= !leads.are_lost();
+	}
+	if (has_near_list)
+		last_near_list_ = lists_scanned();
+	if (lists_scanned() == 0 && !waiting_.empty())
+		first_ = waiting_[0];
+	return true;
 }
 
 /* A 1-bit code estimates the fine code, and not the row. In a tight list, the error of that one is the larger. */
@@ -149,7 +164,8 @@ float SegmentScan::least_error_of(const RankedList &list, float square_to_mean) 
 }
 
 /* The rounding of the query makes errors as if it were farther from the list's mean. Scales are negative. */
-bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near)
+bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near,
+							Leads &leads)
 {
 	constexpr float kRoundingPerStep = 0.48F;
 	const Sizes &sizes = segment_.sizes;
@@ -184,12 +200,12 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 			}
 		}
 	};
-	uint64_t leads = 0;
 	const auto keep_near_slots = [&] {
 		for (const auto &[estimate, document, row] : std::span(slots, std::exchange(end, slots))) {
-			leads += estimate.distance + estimate.error < bounds.limit ? 1 : 0;
 			if (document >= segment_.coded_documents() || row.offset == 0)
 				return segment_.source.corrupt("an entry has no document");
+			if (estimate.distance + estimate.error < bounds.limit && !count_lead(document, leads))
+				return false;
 			const bool may_pass = test.may_pass(row);
 			if (!may_pass && !(estimate.distance > bounds.max_distance))
 				continue;
@@ -203,8 +219,19 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 	if (!lists_->visit_records(list.first_block * sizes.block, sizes.block, list.blocks, scan_blocks, keep_near_slots))
 		return false;
 	blocks_scanned_ += list.blocks;
-	if (leads > list.blocks * kBlockSlots / 4)
-		last_near_list_ = scanned_;
+	return true;
+}
+
+bool SegmentScan::count_lead(uint32_t document, Leads &leads)
+{
+	leads.all++;
+	if (!has_lost_rows() || !leads.is_in_doubt())
+		return true;
+	RowEntry entry = {};
+	RowPlace place = {};
+	if (!find_row(document, entry, place))
+		return false;
+	(entry.is_removed() ? leads.removed : leads.present)++;
 	return true;
 }
 

@@ -42,13 +42,14 @@ public:
 	bool open(const Query *query);
 	const OpenSegment &segment() const { return segment_; }
 
-	/* These two count only the ranked lists. */
-	uint32_t lists_scanned() const { return scanned_; }
+	/* These two count only the ranked lists. A list that has lost its rows does not count as scanned, because a new
+	 * segment would not have it. */
+	uint32_t lists_scanned() const { return scanned_ - lost_; }
 	uint32_t lists_left() const { return waiting_.size(); }
 	/* Whether the next list could as well have been the first, given the errors of their coded means. */
 	bool is_tied(float deviations) const;
 	/* Whether a list in the later half of the scan had many entries that would lead, if they passed the test. */
-	bool is_among_near_rows() const { return scanned_ < 2 * last_near_list_; }
+	bool is_among_near_rows() const { return lists_scanned() < 2 * last_near_list_; }
 	/* Whether most rows are in two lists. */
 	bool has_second_lists() const
 	{
@@ -74,9 +75,21 @@ private:
 		uint32_t first_block, blocks;
 	};
 
+	/* The entries of a list that are near enough to lead. They are looked up until a few have turned out to be there. */
+	struct Leads {
+		static constexpr uint32_t kFewPresent = 4, kRemovedPerPresent = 4;
+
+		uint32_t all = 0, present = 0, removed = 0;
+
+		bool is_in_doubt() const { return present < kFewPresent; }
+		bool are_lost() const { return removed > kRemovedPerPresent * present; }
+	};
+
 	bool rank_lists();
 	float least_error_of(const RankedList &list, float square_to_mean) const;
-	bool scan_list(const RankedList &list, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near);
+	bool scan_list(const RankedList &list, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near,
+				   Leads &leads);
+	bool count_lead(uint32_t document, Leads &leads);
 	bool is_met(uint32_t document);
 
 	Arena arena_;
@@ -87,7 +100,7 @@ private:
 	ArenaVector<RankedList> waiting_;  /* a heap */
 	ArenaVector<RankedList> outliers_; /* until the first call of scan() */
 	RankedList first_ = {};
-	uint32_t scanned_ = 0, last_near_list_ = 0;
+	uint32_t scanned_ = 0, lost_ = 0, last_near_list_ = 0;
 	uint64_t blocks_scanned_ = 0;
 	uint64_t *met_ = nullptr; /* a bit for each coded document */
 	Block *map_blocks_ = nullptr;

@@ -12,6 +12,7 @@
 #include "vecext/ivf/inspect.h"
 #include "vecext/ivf/search.h"
 #include "vecext/kernels.h"
+#include "vecext/postings/row_map.h"
 
 namespace vecext::ivf {
 
@@ -74,6 +75,24 @@ public:
 		segments.resize(merges ? 0 : segments.size());
 		segments.push_back(written.value());
 		return status;
+	}
+
+	/* As VACUUM does. */
+	void remove_rows(const std::function<bool(uint32_t)> &is_dead)
+	{
+		for (postings::MemoryPages::Page &page : store.pages) {
+			const auto segment = std::ranges::find(segments, page.segment, &postings::Segment::number);
+			if (page.kind != postings::PageKind::kRowMap || segment == segments.end())
+				continue;
+			for (uint32_t slot = 0; slot < page.size / postings::RowEntry::kBytes; slot++) {
+				const postings::RowEntry entry = postings::read_row(page.content.data(), slot);
+				if (entry.is_removed() || !is_dead(entry.row().block))
+					continue;
+				values[entry.row().block].clear();
+				postings::remove_row(page.content.data(), slot);
+				segment->dead++;
+			}
+		}
 	}
 
 	const Coder &coder() const { return coder_; }

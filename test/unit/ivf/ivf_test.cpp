@@ -82,6 +82,63 @@ TEST(Ivf, ReachesItsRecallOnTwoScalesOfRows)
 	}
 }
 
+/* Compares the searches with those of a new index on the rows that are left. */
+void expect_cost_of_new_index(DenseRows &lived, Metric metric, const std::vector<Values> &queries)
+{
+	std::vector<Values> rows = lived.values;
+	std::erase(rows, Values());
+	DenseRows fresh(metric, rows);
+	ASSERT_TRUE(fresh.add_segment(rows).is_ok());
+	EXPECT_GE(recall_of(lived, queries), recall_of(fresh, queries) - 0.02);
+	EXPECT_LT(lived.counters.lists, 2 * fresh.counters.lists);
+	EXPECT_LT(lived.counters.fine_codes, 2 * fresh.counters.fine_codes);
+}
+
+TEST(Ivf, IsNotSlowedByOldVersionsOfLongRows)
+{
+	std::vector<Values> rows = draw_vectors(6000, 64, 100, 0.7F);
+	const std::vector<Values> queries = take_queries(rows);
+	const size_t live = rows.size();
+	for (size_t i = 0; i < live; i += 8)
+		kernels().scale_f32(rows[i].data(), 20, rows[i].data(), rows[i].size());
+	for (size_t version = 0; version < 1200; version++)
+		rows.push_back(rows[version % 20 * 8]);
+	DenseRows index(Metric::kInnerProduct, rows);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	EXPECT_STREQ(index.verify().message(), "");
+	index.remove_rows([&](uint32_t row) { return row >= live; });
+	expect_cost_of_new_index(index, Metric::kInnerProduct, queries);
+}
+
+TEST(Ivf, KeepsItsListOfFarRowsBesideCopiesOfTheLongest)
+{
+	std::vector<Values> rows = draw_vectors(6000, 64, 100, 0.7F);
+	const std::vector<Values> queries = take_queries(rows);
+	const size_t live = rows.size();
+	for (size_t i = 0; i < live; i += 30)
+		kernels().scale_f32(rows[i].data(), i == 0 ? 40 : 20, rows[i].data(), rows[i].size());
+	rows.resize(live + 1000, Values(rows[0]));
+	DenseRows index(Metric::kInnerProduct, rows);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	index.remove_rows([&](uint32_t row) { return row >= live; });
+	expect_cost_of_new_index(index, Metric::kInnerProduct, queries);
+}
+
+TEST(Ivf, DoesNotCountTheListsOfDeletedTopics)
+{
+	std::vector<Values> rows = draw_vectors(8000, 96, 16, 0.3F);
+	std::vector<Values> queries = take_queries(rows);
+	DenseRows index(Metric::kL2, rows);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	const Values deleted = queries[0];
+	for (Values &query : queries)
+		std::ranges::transform(query, deleted, query.begin(),
+							   [](float own, float near) { return std::lerp(near, own, 0.2F); });
+	index.remove_rows([&](uint32_t row) { return index.distance(deleted, row) < 4; });
+	ASSERT_GT(index.segments[0].dead, 400U);
+	expect_cost_of_new_index(index, Metric::kL2, queries);
+}
+
 TEST(Ivf, FindsTheFarthestRows)
 {
 	std::vector<Values> rows = draw_vectors(6000, 100, 50, 1);
