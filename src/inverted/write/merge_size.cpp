@@ -15,6 +15,7 @@ extern "C" {
 }
 
 #include "inverted/pages/options.h"
+#include "inverted/pages/segment_reader.h"
 #include "inverted/write/free_pages.h"
 #include "inverted/write/scratch_pages.h"
 #include "vecext/ivf/build.h"
@@ -71,6 +72,50 @@ uint64 megabytes_of(uint64 pages)
 	return (pages + kPagesPerMegabyte - 1) / kPagesPerMegabyte;
 }
 
+uint32 stored_vectors(const Segment &segment)
+{
+	return segment.documents - segment.nulls - segment.empties;
+}
+
+/* The rows with vectors come first in a dense segment. The metapage does not tell how many of them are dead, so the
+ * row map is read if that matters. */
+uint64 live_vectors(Relation index, const MetaPage &meta, const Segment &segment)
+{
+	constexpr uint32 kRowsPerDoubtful = 16;
+	const uint32 stored = stored_vectors(segment);
+	const uint32 most = std::min(stored, live_rows(segment)), fewest = stored - std::min(stored, segment.dead);
+	if (most - fewest <= most / kRowsPerDoubtful)
+		return most;
+	uint64 live = 0;
+	SegmentReader reader(index, meta);
+	const auto count_page = [&](const RowMapPage &page) {
+		CHECK_FOR_INTERRUPTS();
+		for (uint32 slot = 0; slot < page.count && page.first_document + slot < stored; slot++)
+			live += postings::read_row(page.content, slot).is_removed() ? 0 : 1;
+	};
+	raise_if_damaged(index, visit_row_map(reader, segment, count_page));
+	return live;
+}
+
+/* A row without a vector takes only its place in the row map. */
+void add_dense_rows(Relation index, const MetaPage &meta, const SegmentList &inputs, PendingPart pending,
+					MergeSize &size)
+{
+	const auto dimensions = static_cast<uint32>(std::max<int64>(meta.dimensions, 1));
+	uint64 rows = pending.rows;
+	uint64 vectors = std::min<uint64>(rows, (pending.pages + 1) * BLCKSZ / ivf::fine_code_bytes(dimensions));
+	for (const Segment &input : inputs.all()) {
+		const uint64 live = live_vectors(index, meta, input), map_pages = postings::row_map_pages(input);
+		rows += live_rows(input);
+		vectors += live;
+		size.written +=
+			(input.pages - std::min<uint64>(map_pages, input.pages)) * live / std::max(stored_vectors(input), 1U) +
+			map_pages * live_rows(input) / std::max(input.documents, 1U);
+	}
+	size.temporary = ivf::scratch_pages(vectors, dimensions, option_lists_per_row(index)) +
+					 (rows - vectors) / postings::kRowsPerPage;
+}
+
 } /* namespace */
 
 /* A segment can be twice as large as its pending rows. Of other kinds than dense vectors, only a flush into other
@@ -79,17 +124,16 @@ MergeSize size_of_merge(Relation index, const MetaPage &meta, const SegmentList 
 {
 	constexpr uint64 kGrowthOfPending = 2, kPagesPerSparePage = 8;
 	MergeSize size = {pending.pages, kGrowthOfPending * pending.pages, 0};
-	uint64 rows = pending.rows;
-	for (const Segment &input : inputs.all()) {
-		rows += live_rows(input);
+	for (const Segment &input : inputs.all())
 		size.read += input.pages;
-		size.written += uint64{input.pages} * live_rows(input) / std::max(input.documents, 1U);
+	if (is_dense(meta.kind())) {
+		add_dense_rows(index, meta, inputs, pending, size);
+	} else {
+		for (const Segment &input : inputs.all())
+			size.written += uint64{input.pages} * live_rows(input) / std::max(input.documents, 1U);
+		size.temporary = inputs.count > 0 ? kGrowthOfPending * pending.pages : 0;
 	}
 	size.written += size.written / kPagesPerSparePage;
-	if (is_dense(meta.kind()))
-		size.temporary = ivf::scratch_pages(rows, std::max<int64>(meta.dimensions, 1), option_lists_per_row(index));
-	else if (inputs.count > 0)
-		size.temporary = kGrowthOfPending * pending.pages;
 	size.temporary -= std::min(size.temporary, uint64{scratch_memory(meta.kind()) / BLCKSZ});
 	return size;
 }
