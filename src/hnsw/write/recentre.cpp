@@ -1,6 +1,7 @@
 /*
  * recentre.cpp: see recentre.h.
  */
+#include <algorithm>
 #include <cmath>
 #include <numeric>
 
@@ -23,11 +24,11 @@ namespace vecext::hnsw {
 
 namespace {
 
-/* At this one, estimates err 2.5 times as much as they need to. A centre that was learned from one usual row has 2, and
- * does little harm. */
-constexpr double kMostMisfit = 2.5;
+/* Estimates err so many times as much as they need to. The cost of a search rises faster than that, because one whose
+ * codes cannot order its beam is repeated. A centre that was learned from one usual row has 2. */
+constexpr double kMostMisfit = 1.2;
 
-constexpr uint32 kRowsToJudge = 48, kRowsToLearn = 2048;
+constexpr uint32 kRowsToJudge = 96, kRowsToLearn = 2048;
 constexpr uint64 kFewestNodes = 256; /* a search of fewer reads them all, whatever their codes are */
 
 /* Values of live nodes, drawn with replacement. */
@@ -36,21 +37,31 @@ struct ValueSample {
 	double misfit;         /* of the centre */
 };
 
-/* Whether most rows lie in one direction from the centre. Otherwise a misfit only tells of a crowd of near copies, and a
- * centre among those would spoil the codes of all other rows. */
+/* Whether the rows lie on one side of the centre. Otherwise a misfit only tells of a crowd of near copies, and a centre
+ * among those would spoil the codes of all other rows. Far rows are drawn in, so that a few cannot outweigh the rest. */
 bool lie_on_one_side(std::span<const float> rows, std::span<const float> centre)
 {
-	constexpr double kLeastSquare = 0.5; /* of the mean direction; it is 0.6 at kMostMisfit */
+	constexpr double kMostOfMedian = 3 * 3, kLeastDisplacement = 0.8 * (1 - 1 / kMostMisfit);
 	const size_t dims = centre.size(), count = rows.size() / dims;
-	auto *sum = static_cast<double *>(palloc0(sizeof(double) * dims));
-	for (const float *row = rows.data(); row != rows.data() + rows.size(); row += dims) {
-		double square = 0;
+	if (count == 0)
+		return false;
+	auto *squares = static_cast<double *>(palloc0(sizeof(double) * 2 * count)), *ordered = squares + count;
+	for (size_t i = 0; i < count; i++)
 		for (size_t d = 0; d < dims; d++)
-			square += std::pow(double{row[d]} - centre[d], 2);
-		for (size_t d = 0; d < dims && square > 0; d++)
-			sum[d] += (double{row[d]} - centre[d]) / std::sqrt(square) / static_cast<double>(count);
+			squares[i] += std::pow(double{rows[i * dims + d]} - centre[d], 2);
+	std::copy_n(squares, count, ordered);
+	std::nth_element(ordered, ordered + count / 2, ordered + count);
+	auto *sum = static_cast<double *>(palloc0(sizeof(double) * dims));
+	double all_squares = 0;
+	for (size_t i = 0; i < count; i++) {
+		const double square = std::min(squares[i], kMostOfMedian * ordered[count / 2]);
+		const double scale = square > 0 ? std::sqrt(square / squares[i]) : 0;
+		all_squares += square;
+		for (size_t d = 0; d < dims; d++)
+			sum[d] += scale * (double{rows[i * dims + d]} - centre[d]);
 	}
-	return std::inner_product(sum, sum + dims, sum, 0.0) > kLeastSquare;
+	return std::inner_product(sum, sum + dims, sum, 0.0) >
+		   kLeastDisplacement * all_squares * static_cast<double>(count);
 }
 
 /* Leaves out few rows, unless most of the file is empty. The same state of an index gives the same sample. */
