@@ -37,8 +37,10 @@ void make_shortlist(NeighbourSearch &search, const PendingEntry &entry, Shortlis
 	const uint32 chosen = search.choose_neighbours(all.data(), all.size(), 0, kNoNode);
 	if (chosen < fewest) /* the merge would drop the spare edges */
 		return;
+	/* The merge chooses again, and it can tell a hub only by the candidates that the hub shields. */
+	const bool has_hub = search.choose_neighbours(all.data(), chosen, 0, kNoNode) < chosen;
 	for (uint32 i = 0; i < all.size() && shortlist->count < Shortlist::kMostFound; i++)
-		if (i < chosen || search.has_same_value(all[i]))
+		if (i < chosen || has_hub || search.has_same_value(all[i]))
 			shortlist->add(all[i].id);
 }
 

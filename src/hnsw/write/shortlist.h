@@ -28,9 +28,9 @@ struct Shortlist {
 	void add(uint32 id);
 };
 
-/* Lists the nodes that the row would get edges to, and those that have its value. The list is empty
- * if the graph is, or if the row is not pending any more. Begins `search` with another point, and
- * leaves the row's value in the current context. */
+/* Lists the nodes that the row would get edges to, and those that have its value. If one of the former is a hub, it
+ * lists all candidates. The list is empty if the graph is, or if the row is not pending any more. Begins `search` with
+ * another point, and leaves the row's value in the current context. */
 void make_shortlist(NeighbourSearch &search, const PendingEntry &entry, Shortlist *shortlist);
 
 /* Reads the listed nodes for the point of `search`, nearest first. Returns how many there are. */
