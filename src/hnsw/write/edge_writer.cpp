@@ -52,7 +52,7 @@ bool EdgeWriter::add_edge(const FoundNode &from, uint32 to)
 	if (is_full(from.id, to, &present) && choose_anew(from, projected, to, &taken))
 		return taken;
 	const int slot = present ? -1 : pick_slot(from, projected, to, &present);
-	return present || (slot >= 0 && replace_edge(from, projected, slot, to));
+	return present || (slot >= 0 && replace_edge(from, projected, slot, to, Need::kOneOfMany));
 }
 
 void EdgeWriter::link_somewhere(uint32 id, const FoundNode *near, uint32 count)
@@ -114,15 +114,15 @@ bool EdgeWriter::use_free_slot(const FoundNode &from, uint32 to)
 bool EdgeWriter::force_edge(const FoundNode &from, uint32 to)
 {
 	const int slot = spare_slot(from);
-	return slot >= 0 && replace_edge(from, search_.project(from), slot, to);
+	return slot >= 0 && replace_edge(from, search_.project(from), slot, to, Need::kOnlyWay);
 }
 
-/* Puts an edge to the point into a slot that may be taken. Should nothing else
- * lead to the node that loses its edge, then the point does from now on: so it is
- * reached over one node more than before; a crash between the two changes leaves an
- * edge more, not a node without. By inner product always: long vectors push short
- * ones out of all lists, and short ones that lead to each other are no way to any. */
-bool EdgeWriter::replace_edge(const FoundNode &from, const ProjectedValue &projected, int slot, uint32 to)
+/* Puts an edge to the point into a slot that may be taken. Should nothing else lead to the node that loses its edge, one
+ * of its own neighbours does from now on. If none can, the edge stays, unless the point needs it: then the point leads
+ * to that node. A crash between the two changes leaves an edge more, not a node without. By inner product the point
+ * always leads to it: long vectors push short ones out of all lists, and short ones that lead to each other are no way
+ * to any. */
+bool EdgeWriter::replace_edge(const FoundNode &from, const ProjectedValue &projected, int slot, uint32 to, Need need)
 {
 	uint32 displaced = kNoNode;
 	graph().visit(from.id, [&](ConstNodeRecord record) {
@@ -130,24 +130,52 @@ bool EdgeWriter::replace_edge(const FoundNode &from, const ProjectedValue &proje
 			displaced = record.ids()[slot];
 	});
 	const bool in_doubt = handle_->metric() == Metric::kInnerProduct;
-	if (displaced != kNoNode && (in_doubt || !is_led_back_to(displaced, from.id)))
+	if (displaced != kNoNode &&
+		(in_doubt || !(is_led_back_to(displaced, from.id) || lead_back_to(displaced, from.id)))) {
+		if (!in_doubt && need == Need::kOneOfMany)
+			return false;
 		lead_to(displaced, to);
+	}
 	return put_edge(from, projected, slot, to);
 }
 
 /* Whether one of the nodes that `id` leads to, but `beside`, leads back. Most do: a
  * quick test for an edge from somewhere else. A twin in a chain is no such way, because only its head leads to it. */
-bool EdgeWriter::is_led_back_to(uint32 id, uint32 beside)
+bool EdgeWriter::is_led_back_to(uint32 id, uint32 beside, Ways ways)
 {
 	uint32 ids[LayerSearch::kMaxSlots];
 	const uint32 count = search_.copy_ids(id, ids);
 	bool led = false;
-	for (uint32 j = 0; j < count && !led; j++)
+	for (uint32 j = 0; j < count && !led && (ways == Ways::kAny || ids[j] != beside); j++)
 		if (ids[j] != kNoNode && ids[j] != beside)
 			graph().visit(ids[j], [&](ConstNodeRecord record) {
 				led = record.header().slots_used > kEdgesOfTwin && find_edge(record, id) >= 0;
 			});
 	return led;
+}
+
+/* Makes one of the nodes that `id` leads to, but `beside`, lead back. A search for an outlier passes those, but hardly
+ * the point. False if it needs an edge, and none has both a free slot and another way to itself. */
+bool EdgeWriter::lead_back_to(uint32 id, uint32 beside)
+{
+	FoundNode node, neighbour;
+	NodeHeader header;
+	if (!search_.load_node(id, &node, &header) || header.state != NodeState::kLive)
+		return true;
+	uint32 ids[LayerSearch::kMaxSlots];
+	for (const uint32 other : std::span(ids, search_.copy_ids(id, ids))) {
+		int slot = -1;
+		if (other != kNoNode && other != beside)
+			graph().visit(other, [&](ConstNodeRecord record) {
+				if (record.header().state == NodeState::kLive && record.header().slots_used > kEdgesOfTwin)
+					slot = free_slot(record);
+			});
+		if (slot < 0 || !is_led_back_to(other, id) || !search_.load_node(other, &neighbour, &header))
+			continue;
+		const float distance = search_.distance()(neighbour.value, node.value);
+		return write_edge(other, slot, id, encode(search_.project(neighbour), search_.project(node), distance, code_));
+	}
+	return false;
 }
 
 /* ---- edges from the point ---- */
@@ -215,7 +243,7 @@ bool EdgeWriter::is_full(uint32 id, uint32 to, bool *present)
 
 /* Chooses a full list anew, from what it holds and the point, by the heuristic and
  * by exact distances as a build does: it gets shorter and has room for later edges.
- * Only those give way whose ends are reached otherwise. *taken: the point has an
+ * Only those give way whose ends are reached from a nearer node. *taken: the point has an
  * edge. False when the list is to change in another way: in other than the default
  * formats with codes; when nothing gives way. */
 bool EdgeWriter::choose_anew(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *taken)
@@ -239,7 +267,7 @@ bool EdgeWriter::choose_anew(const FoundNode &from, const ProjectedValue &projec
 			continue;
 		if (nodes[i].id == to)
 			*taken = false;
-		else if (is_led_back_to(nodes[i].id, from.id))
+		else if (is_led_back_to(nodes[i].id, from.id, Ways::kNearer))
 			dropped[dropped_count++] = nodes[i].id;
 	}
 	if (dropped_count == 0)

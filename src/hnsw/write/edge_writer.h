@@ -56,11 +56,17 @@ public:
 	void set_edge(const NodeRecord &record, uint32 slot, const FoundNode &to);
 
 private:
+	/* What an edge means to the point. */
+	enum class Need : uint8 { kOneOfMany, kOnlyWay };
+	/* Which neighbours count as a way back. Those of a new node have their slots in the order of their distances. */
+	enum class Ways : uint8 { kAny, kNearer };
+
 	bool chain_behind(const FoundNode &head, uint32 to);
 	bool use_free_slot(const FoundNode &from, uint32 to);
 	bool force_edge(const FoundNode &from, uint32 to);
-	bool replace_edge(const FoundNode &from, const ProjectedValue &projected, int slot, uint32 to);
-	bool is_led_back_to(uint32 id, uint32 beside);
+	bool replace_edge(const FoundNode &from, const ProjectedValue &projected, int slot, uint32 to, Need need);
+	bool is_led_back_to(uint32 id, uint32 beside, Ways ways = Ways::kAny);
+	bool lead_back_to(uint32 id, uint32 beside);
 
 	bool is_full(uint32 id, uint32 to, bool *present);
 	bool choose_anew(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *taken);
