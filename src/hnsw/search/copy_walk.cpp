@@ -87,10 +87,11 @@ bool CopyWalk::begin(IndexSearch *search)
 	if (!run_round(*open.copy, promised_ef(search->progress)))
 		return false;
 	/* The walk's margin holds more nodes for a far query. That is enough for the default recall. */
-	if (search->aim.target.recall > kDefaultRecall &&
-		raise_effort_for_far_query(search, {rows.begin() + known, rows.end()}))
-		return run_round(*open.copy, promised_ef(search->progress));
-	return true;
+	if (search->aim.target.recall <= kDefaultRecall || !far_query_needs_more(*search) ||
+		!is_far_query(search, {rows.begin() + known, rows.end()}))
+		return true;
+	raise_effort_for_far_query(search);
+	return run_round(*open.copy, promised_ef(search->progress));
 }
 
 bool CopyWalk::raise_rank(const candidates::Demand &demand)

@@ -58,4 +58,33 @@ void search_from_top(IndexReader &reader, const PreparedQuery &query, LayerSearc
 					errhint("Please run hnsw_check() on it, or REINDEX it.")));
 }
 
+/* Records of another level than the expected one have been reused meanwhile. */
+WideEntries descend_widely(IndexReader &reader, const SearchQuery &query, uint32 top, SearchCounters &counters)
+{
+	uint32 level = 0;
+	reader.graph.visit(top, [&](ConstNodeRecord record) { level = record.header().level; });
+	LayerSearch layer;
+	layer.init(pg::context_arena(reader.context), WideEntries::kMost, reader.handle->layouts[0]);
+	layer.counters = counters;
+	WideEntries entries = {level > 0 ? 1U : 0U, {top}, {}};
+	for (; level > 0 && entries.count > 0; level--) {
+		Candidate nearest[WideEntries::kMost + 1]; /* a heap with the farthest on top */
+		uint32 kept = 0;
+		const auto keep = [&](uint32, const NodeHeader &header, float distance, const void *) {
+			if (header.level != level || header.down == kNoNode)
+				return;
+			nearest[kept++] = {distance, header.down};
+			std::ranges::push_heap(nearest, nearest + kept, {}, &Candidate::distance);
+			if (kept > WideEntries::kMost)
+				std::ranges::pop_heap(nearest, nearest + kept--, {}, &Candidate::distance);
+		};
+		search_layer(reader.graph, query, layer, entries.ids, entries.count, WideEntries::kMost, keep);
+		std::ranges::transform(nearest, nearest + kept, entries.ids, &Candidate::id);
+		std::ranges::transform(nearest, nearest + kept, entries.distances, &Candidate::distance);
+		entries.count = kept;
+	}
+	counters = layer.counters;
+	return entries;
+}
+
 } /* namespace vecext::hnsw */

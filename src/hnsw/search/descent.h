@@ -16,4 +16,17 @@ using TryEntries = bool (*)(void *state, const uint32 *entries, uint32 count);
 void search_from_top(IndexReader &reader, const PreparedQuery &query, LayerSearch &layer, uint32 top,
 					 TryEntries try_entries, void *state);
 
+/* Records of level 0 to search from, in no order. */
+struct WideEntries {
+	static constexpr uint32 kMost = 32;
+
+	uint32 count = 0;
+	uint32 ids[kMost];
+	float distances[kMost];
+};
+
+/* Takes many nodes from each level to the next, so it ends in all regions that are about equally near. It finds nothing
+ * if the graph has one level, or if the way down is gone. It leaves the state of other searches as it is. */
+WideEntries descend_widely(IndexReader &reader, const SearchQuery &query, uint32 top, SearchCounters &counters);
+
 } /* namespace vecext::hnsw */

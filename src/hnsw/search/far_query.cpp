@@ -1,7 +1,8 @@
 /*
  * far_query.cpp: see far_query.h.
  *
- * A query that is like the rows lies about as far from its nearest node as that node's neighbours do.
+ * A query that is like the rows lies about as far from its nearest node as that node's neighbours do. A node at
+ * the rim of a group has many edges to other groups, so the query's next nodes are asked too.
  */
 #include <algorithm>
 #include <cmath>
@@ -34,18 +35,47 @@ double separation(const GraphDistance &distance, const Value &a, const Value &b)
 	return 1 + distance(a, b) / std::sqrt(double{distance(a, a)} * distance(b, b));
 }
 
-/* Whether most edges of the node are much shorter than the way to the query. */
-bool is_far_from_node(PageGraph &graph, const Value &query, uint32 node)
+constexpr uint32 kSampledNodes = 4;
+
+struct NodeSample {
+	uint32 ids[kSampledNodes], count;
+};
+
+NodeSample sample_edges(PageGraph &graph, uint32 node)
 {
-	constexpr double kTimesAnEdge = 2;
-	constexpr uint32 kSampledEdges = 4, kShortEdges = 3;
-	uint32 ends[kSampledEdges], count = 0;
+	NodeSample ends = {};
 	graph.visit(node, [&](ConstNodeRecord record) {
 		const uint32 used = record.header().slots_used;
-		for (uint32 i = 0, wanted = std::min(used, kSampledEdges); i < wanted; i++)
+		for (uint32 i = 0, wanted = std::min(used, kSampledNodes); i < wanted; i++)
 			if (const uint32 end = record.ids()[i * used / wanted]; end != kNoNode)
-				ends[count++] = end;
+				ends.ids[ends.count++] = end;
 	});
+	return ends;
+}
+
+/* The nodes that follow the nearest one. The rows of a node are equally far. */
+NodeSample next_nodes(std::span<const FoundRow> rows, float nearest)
+{
+	NodeSample next = {};
+	for (float last = nearest; next.count < kSampledNodes;) {
+		const FoundRow *best = nullptr;
+		for (const FoundRow &row : rows)
+			if (row.distance > last && (best == nullptr || row.distance < best->distance))
+				best = &row;
+		if (best == nullptr)
+			break;
+		next.ids[next.count++] = best->node;
+		last = best->distance;
+	}
+	return next;
+}
+
+/* Whether most nodes of the sample are much nearer to the node than the query is. */
+bool is_far_from_node(PageGraph &graph, const Value &query, uint32 node, const NodeSample &sample)
+{
+	constexpr double kTimesAnEdge = 2;
+	constexpr uint32 kShortEdges = 3;
+	const auto &[ends, count] = sample;
 	void *own_data = nullptr;
 	Value own = {};
 	visit_exact_value(graph, node, [&](const Value &value) {
@@ -67,24 +97,43 @@ bool is_far_from_node(PageGraph &graph, const Value &query, uint32 node)
 	return short_edges == kShortEdges;
 }
 
+/* A widened beam has part of that effort already. */
+float ef_of_far_query(const IndexSearch &search)
+{
+	return ef_for_hard_queries(search.aim.target.recall) / static_cast<float>(search.progress.widening);
+}
+
+bool aims_at_recall(const IndexSearch &search)
+{
+	return search.aim.target.recall > 0 && search.aim.target.recall < 1;
+}
+
 } /* namespace */
 
-bool raise_effort_for_far_query(IndexSearch *search, std::span<const FoundRow> rows)
+bool is_far_query(IndexSearch *search, std::span<const FoundRow> rows)
 {
-	constexpr float kLeastGain = 1.5F; /* of the effort; a smaller one does not repay a second walk */
-	ScanProgress &progress = search->progress;
 	const SearchQuery &query = search->query.core;
-	const double recall = search->aim.target.recall;
-	if (recall == 0 || recall == 1 || rows.empty() || query.examples != nullptr ||
+	if (!aims_at_recall(*search) || rows.empty() || query.examples != nullptr ||
 		search->reader.handle->format.exact_in_heap())
 		return false;
-	const float wanted = ef_for_hard_queries(recall) / static_cast<float>(progress.widening);
-	if (wanted < kLeastGain * static_cast<float>(promised_ef(progress)) ||
-		!is_far_from_node(search->reader.graph, query.value, std::ranges::min(rows, {}, &FoundRow::distance).node))
-		return false;
-	progress.least_ef = static_cast<uint32>(std::lround(wanted));
+	PageGraph &graph = search->reader.graph;
+	const FoundRow nearest = std::ranges::min(rows, {}, &FoundRow::distance);
+	return is_far_from_node(graph, query.value, nearest.node, sample_edges(graph, nearest.node)) ||
+		   is_far_from_node(graph, query.value, nearest.node, next_nodes(rows, nearest.distance));
+}
+
+bool far_query_needs_more(const IndexSearch &search)
+{
+	constexpr float kLeastGain = 1.5F;
+	return aims_at_recall(search) &&
+		   ef_of_far_query(search) >= kLeastGain * static_cast<float>(promised_ef(search.progress));
+}
+
+void raise_effort_for_far_query(IndexSearch *search)
+{
+	ScanProgress &progress = search->progress;
+	progress.least_ef = std::max(progress.least_ef, static_cast<uint32>(std::lround(ef_of_far_query(*search))));
 	progress.wants.ef = std::max(progress.wants.ef, progress.least_ef);
-	return true;
 }
 
 } /* namespace vecext::hnsw */

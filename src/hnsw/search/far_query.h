@@ -9,9 +9,14 @@
 
 namespace vecext::hnsw {
 
-/* Call it with the rows of a first walk. If the search aims at a recall, and its query is far from all rows, this
- * raises the effort in search->progress and returns true. The caller must then walk again. It reads a few nodes with
- * their values, unless the effort is high already. */
-bool raise_effort_for_far_query(IndexSearch *search, std::span<const FoundRow> rows);
+/* Call it with the rows of a first walk. True if the search aims at a recall, and its query is far from all rows. It
+ * reads a few nodes with their values. */
+bool is_far_query(IndexSearch *search, std::span<const FoundRow> rows);
+
+/* Whether a far query needs so much more effort than the search has that a second walk repays it. */
+bool far_query_needs_more(const IndexSearch &search);
+
+/* Changes search->progress, for the next walk. */
+void raise_effort_for_far_query(IndexSearch *search);
 
 } /* namespace vecext::hnsw */

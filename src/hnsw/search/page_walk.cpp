@@ -38,10 +38,10 @@ bool search_layer_from(void *state, const uint32 *entries, uint32 count)
 	bool arrived = false;
 	const auto collect = collect_rows(search, walk.known);
 	search->found.dead.clear();
-	const uint32 both[] = {entries[0], walk.outside};
+	uint32 all[std::max<uint32>(WideEntries::kMost, kMaxExamples + 1) + 1];
 	if (walk.outside != kNoNode) {
-		entries = both;
-		count = std::size(both);
+		*std::copy_n(entries, count++, all) = walk.outside;
+		entries = all;
 	}
 	search->layer.tie_width = walk.tie_width;
 	stretch_beam(search->layer, search->query, search->progress);
@@ -178,6 +178,15 @@ bool is_beam_flat(const Beam &beam)
 	return beam.threshold_of(std::min(beam.size(), kUsualPlaces)) - near < kMostRise * std::abs(near);
 }
 
+/* Whether one of these nodes would have had a place in a beam that ended at `threshold`, but is not among its rows. */
+bool has_missed_any(const WideEntries &entries, std::span<const FoundRow> rows, float threshold)
+{
+	for (uint32 i = 0; i < entries.count; i++)
+		if (entries.distances[i] < threshold && std::ranges::find(rows, entries.ids[i], &FoundRow::node) == rows.end())
+			return true;
+	return false;
+}
+
 } /* namespace */
 
 void walk_pages(IndexSearch *search, const MetaPage &meta)
@@ -198,14 +207,23 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 	if (progress.beams++ > 0)
 		return;
 	const auto found = [&] { return std::span(rows.begin() + known, rows.end()); };
+	WideEntries wide = {};
 	const auto repeat = [&] {
 		progress.tuples_visited = 0;
 		rows.resize(known);
 		walk.screens = false;
-		search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, &walk);
+		if (wide.count == 0 || !search_layer_from(&walk, wide.ids, wide.count))
+			search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from,
+							&walk);
 	};
 	const auto prepare_for_far_query = [&] {
-		return is_beam_flat(search->layer.beam) && raise_effort_for_far_query(search, found());
+		if (!is_beam_flat(search->layer.beam) || !is_far_query(search, found()))
+			return false;
+		wide = descend_widely(search->reader, search->query.core, meta.state.entry_point, search->layer.counters);
+		if (!far_query_needs_more(*search))
+			return has_missed_any(wide, found(), search->layer.beam.threshold());
+		raise_effort_for_far_query(search);
+		return true;
 	};
 	if (is_fine || has_only_fine_codes(*search->reader.handle, search->query.core)) {
 		const bool is_tight = prepare_for_tight_group(walk, found());
