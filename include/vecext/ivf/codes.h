@@ -57,6 +57,8 @@ public:
 
 	/* Codes such a point, and replaces it by what the code stands for. Query::products() reads that code. */
 	void encode_point(float *point, uint8_t *code) const noexcept;
+	/* Makes a row's code that of its point, without a further error, and sets `point`. */
+	void turn_into_point(uint8_t *code, float *point) const noexcept;
 
 	/* Whether the factors of a code are finite, and small enough for arithmetic. */
 	bool is_valid_code(const uint8_t *code) const noexcept;

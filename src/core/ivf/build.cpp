@@ -57,7 +57,7 @@ public:
 			status = assign_rows(clusters);
 		if (!status.is_ok())
 			return status;
-		plan_lists(clusters.count_by_direction());
+		plan_lists(clusters.count_by_direction(), clusters.first_of_outliers());
 		distribute();
 		write_buckets(segment, lists, codes);
 		return status;
@@ -174,7 +174,7 @@ private:
 	}
 
 	/* Copies of a row share one cluster, however many they are. A large cluster is cut into several lists. */
-	void plan_lists(uint32_t by_direction)
+	void plan_lists(uint32_t by_direction, uint32_t first_of_outliers)
 	{
 		constexpr uint64_t kLeastCut = 1024, kMeansPerCut = 16;
 		const uint64_t capacity = options_.memory_limit / 4 * 3 / record_bytes_;
@@ -188,8 +188,8 @@ private:
 			entries_ += count.entries;
 			documents += count.homes;
 		}
-		first_far_ = clusters_[by_direction].entries;
-		first_near_ = clusters_[by_direction + 1].entries;
+		first_far_ = clusters_[first_of_outliers].entries;
+		first_near_ = clusters_[first_of_outliers + 1].entries;
 		for (const uint32_t end : list_ends_) {
 			if (buckets_.empty() || end - buckets_.back().first > capacity)
 				buckets_.push_back({buckets_.empty() ? 0 : buckets_.back().end, end,

@@ -5,7 +5,9 @@
 #include <cassert>
 #include <cmath>
 #include <numeric>
+#include <optional>
 #include <ranges>
+#include <utility>
 
 #include "core/batch/cells.h"
 #include "core/quantizer/normalise.h"
@@ -122,23 +124,25 @@ Status Clusters::add_centres(uint32_t rows, uint32_t wanted)
 	return with_team(options_, wanted, padded, size_t{rows} * 2 * sizeof(uint32_t), work);
 }
 
-/* Returns the square of the first row that is no outlier. `squares` is sorted, with the most unusual one first. Copies
- * have a quota of their own, so that a few rows with many versions cannot take the places of all others. */
-template <class Squares> float Clusters::end_of_outliers(const Squares &squares, size_t quota)
+/* Goes through the squares beyond `usual`, which are sorted with the most unusual one first. It notes the crowds, and
+ * returns the square at which the outliers end. Copies have a quota of their own, so that a few rows with many versions
+ * cannot take the places of all others. */
+template <class Squares> float Clusters::end_of_outliers(const Squares &squares, float usual, size_t quota)
 {
-	size_t distinct = 0, copies = 0;
-	auto first = squares.begin();
-	for (; distinct < quota; distinct++) {
-		const auto end = std::find_if(first + 1, squares.end(), [&](float square) { return square != *first; });
-		if (end == squares.end())
-			break;
-		if (const auto more = static_cast<size_t>(end - first) - 1; copies + more <= quota)
-			copies += more;
-		else
-			crowds_[crowd_count_++] = *first;
-		first = end;
+	constexpr uint64_t kLeastSampled = 4; /* fewer can be equal by chance */
+	const uint64_t fewest_of_crowd = std::max(kLeastSampled, uint64_t{kLeastRowsPerCluster} * sample_size_ / rows_);
+	std::optional<float> limit;
+	size_t distinct = 0, all = 0;
+	for (auto first = squares.begin(); first != squares.end();) {
+		const float square = *first;
+		const auto end = std::find_if(first + 1, squares.end(), [&](float other) { return other != square; });
+		const auto count = static_cast<size_t>(end - std::exchange(first, end));
+		if (count >= fewest_of_crowd && crowd_count_ < kMostCrowds)
+			crowds_[crowd_count_++] = square;
+		else if (all += count; !limit && (++distinct > quota || all > 2 * quota))
+			limit = square;
 	}
-	return *first;
+	return limit.value_or(usual);
 }
 
 /* Every search scans the outliers. So each of their clusters has at most as many different rows as 16 usual lists. */
@@ -150,19 +154,26 @@ void Clusters::learn_usual_squares()
 	std::ranges::sort(squares);
 	const double share = std::min(kRowsPerRoot / std::sqrt(static_cast<double>(rows_)), kGreatestShare);
 	const auto quota = static_cast<size_t>(share * sample_size_);
-	const float median = squares[sample_size_ / 2];
-	crowds_ = arena_.allocate<float>(2 * quota + 1);
+	const float most = squares[sample_size_ / 2] * kLeastFactor, least = squares[sample_size_ / 2] / kLeastFactor;
+	const std::span far(std::ranges::upper_bound(squares, most), squares.end());
+	const std::span near(squares.begin(), std::ranges::lower_bound(squares, least));
+	crowds_ = arena_.allocate<float>(kMostCrowds);
 	if (coder_->metric() != Metric::kCosine)
-		greatest_square_ = std::max(median * kLeastFactor, end_of_outliers(std::views::reverse(squares), quota));
+		greatest_square_ = end_of_outliers(std::views::reverse(far), most, quota);
 	if (coder_->metric() == Metric::kL2)
-		least_square_ = std::min(median / kLeastFactor, end_of_outliers(squares, quota));
+		least_square_ = end_of_outliers(near, least, quota);
 	std::sort(crowds_, crowds_ + crowd_count_);
 }
 
-bool Clusters::is_outlier(float square) const
+/* Membership::kNone if the row goes by its direction. */
+uint16_t Clusters::cluster_by_length(float square) const
 {
-	return (square > greatest_square_ || square < least_square_) &&
-		   !std::binary_search(crowds_, crowds_ + crowd_count_, square);
+	const std::span crowds(crowds_, crowd_count_);
+	if (const auto crowd = std::ranges::lower_bound(crowds, square); crowd != crowds.end() && *crowd == square)
+		return static_cast<uint16_t>(count_ + (crowd - crowds.begin()));
+	if (square > greatest_square_ || square < least_square_)
+		return static_cast<uint16_t>(first_of_outliers() + (square < least_square_ ? 1 : 0));
+	return Membership::kNone;
 }
 
 Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships) const
@@ -196,8 +207,8 @@ Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships)
 			const auto pairs = options_.lists_per_row > 1 ? find_nearest(2) : std::span<const batch::NearRow>();
 			for (const size_t i : numbers) {
 				Membership &row = memberships[first + i];
-				if (is_outlier(squares[i])) {
-					row.home = static_cast<uint16_t>(count_ + (squares[i] < least_square_ ? 1 : 0));
+				if (const uint16_t cluster = cluster_by_length(squares[i]); cluster != Membership::kNone) {
+					row.home = cluster;
 					continue;
 				}
 				const uint32_t second =

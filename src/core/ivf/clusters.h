@@ -3,6 +3,7 @@
  *
  * A row that lies much farther from the mean than most is likely to be among the best of any query by inner product.
  * One that lies much nearer is so by L2. Their direction says little, so these *outliers* get two clusters of their own.
+ * A *crowd* is an outlier with many copies. It gets a cluster to itself, whose mean tells exactly when to scan it.
  *
  * Centres that are learned from too few rows make long lists. So if the sample does not fit into memory, learn() finds
  * only a few *regions*. The caller divides a larger sample among them, and each region then gets its share of centres.
@@ -49,20 +50,21 @@ public:
 	/* Frees the sample. */
 	void end_learning();
 
-	/* The clusters of the outliers are the last ones: first the far rows, then the near ones. Clusters may be empty. */
-	uint32_t count() const { return count_ + kOutlierClusters; }
+	/* The clusters by direction come first, then the crowds, the far rows and the near ones. Clusters may be empty. */
+	uint32_t count() const { return first_of_outliers() + kOutlierClusters; }
+	uint32_t first_of_outliers() const { return count_ + crowd_count_; }
 	uint32_t count_by_direction() const { return count_; }
 	/* `codes` has one for each membership. */
 	Status assign(const uint8_t *codes, std::span<Membership> memberships) const;
 
 private:
-	static constexpr uint32_t kOutlierClusters = 2;
+	static constexpr uint32_t kOutlierClusters = 2, kMostCrowds = 1024;
 
 	/* Returns the row's squared distance from the mean. */
 	float find_direction(const uint8_t *code, float *direction) const;
-	template <class Squares> float end_of_outliers(const Squares &squares, size_t quota);
+	template <class Squares> float end_of_outliers(const Squares &squares, float usual, size_t quota);
 	void learn_usual_squares();
-	bool is_outlier(float square) const;
+	uint16_t cluster_by_length(float square) const;
 	Status add_centres(uint32_t rows, uint32_t wanted);
 	void turn_away(uint32_t home, float *direction) const;
 
@@ -76,8 +78,7 @@ private:
 	int8_t *sample_ = nullptr, *centres_ = nullptr; /* rounded rows */
 	float *direction_ = nullptr, *sample_squares_ = nullptr;
 	float least_square_ = 0, greatest_square_ = HUGE_VALF; /* of the rows that are no outliers */
-	/* The sorted squares of outliers with too many copies for their cluster. They go by their direction. */
-	float *crowds_ = nullptr;
+	float *crowds_ = nullptr;                              /* their sorted squares */
 	uint32_t crowd_count_ = 0;
 };
 

@@ -147,6 +147,11 @@ void Coder::encode_point(float *point, uint8_t *code) const noexcept
 	for (uint32_t d = 0; d < dimensions(); d++)
 		point[d] += quantizer_.state->centre()[d];
 	quantizer_.encode(point, scratch_, code);
+	turn_into_point(code, point);
+}
+
+void Coder::turn_into_point(uint8_t *code, float *point) const noexcept
+{
 	widen(code, point);
 	const RabitqFactors factors = {0, -factors_of_code(code, padded()).scale / product_weight(), 0};
 	memcpy(code + padded() / 2, &factors, sizeof factors);

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
-#include <utility>
+#include <ranges>
 
 #include "core/quantizer/state.h"
 #include "core/quantizer/vectors.h"
@@ -57,7 +57,6 @@ ListWriter::ListWriter(Arena arena, const Coder &coder, postings::SegmentWriter 
 {
 	lengths_.init(arena, 0);
 	squares_.init(arena, 0);
-	is_counted_.init(arena, 0);
 	coder.quantizer().rotation.apply(coder.quantizer().state->centre(), centre_);
 	std::fill_n(segment_mean_, coder.padded(), 0.0F);
 	find_mean(sample, mean_);
@@ -69,7 +68,14 @@ ListWriter::ListWriter(Arena arena, const Coder &coder, postings::SegmentWriter 
 void ListWriter::add_list(const uint8_t *records, size_t count, ListKind kind)
 {
 	const size_t stride = sizeof(EntryRecord) + sizes_.code;
-	find_mean({records + sizeof(EntryRecord), stride, count}, mean_);
+	const CodeArray codes = {records + sizeof(EntryRecord), stride, count};
+	find_mean(codes, mean_);
+	/* A code of their mean would differ from theirs. All copies would get the same error from that, and fail together. */
+	const auto is_copy = [&](size_t i) { return memcmp(codes[i], codes[0], sizes_.code) == 0; };
+	if (std::ranges::all_of(std::views::iota(size_t{1}, count), is_copy)) {
+		std::copy_n(codes[0], sizes_.code, head_);
+		coder_->turn_into_point(head_, mean_);
+	}
 	const auto blocks = static_cast<uint32_t>((count + kBlockSlots - 1) / kBlockSlots);
 	ListHead head = head_for(blocks);
 	head.has_outliers = kind != ListKind::kByDirection ? 1 : 0;
@@ -93,8 +99,7 @@ void ListWriter::finish(SegmentHeader &header)
 	header.lists = blocks_.finish();
 }
 
-/* The scale of a code is nearly proportional to the row's distance from the centre. It also tells copies, which count
- * once. Otherwise the versions of one row could draw the mean away from all other rows of its list. */
+/* The scale of a code is nearly proportional to the row's distance from the centre. */
 void ListWriter::find_mean(CodeArray codes, float *mean)
 {
 	const uint32_t padded = coder_->padded();
@@ -102,20 +107,16 @@ void ListWriter::find_mean(CodeArray codes, float *mean)
 	lengths_.clear();
 	for (size_t i = 0; i < codes.count; i++)
 		lengths_.push_back(length_of(i));
-	std::ranges::sort(lengths_);
-	const std::span distinct(lengths_.begin(), std::unique(lengths_.begin(), lengths_.end()));
-	const std::span usual(distinct.begin(),
-						  std::ranges::upper_bound(distinct, kOutlierFactor * distinct[distinct.size() / 2]));
-	const float share = 1 / static_cast<float>(usual.size());
-	is_counted_.resize(static_cast<uint32_t>(usual.size()));
-	std::ranges::fill(is_counted_, false);
+	float *median = lengths_.begin() + codes.count / 2;
+	std::ranges::nth_element(lengths_, median);
+	const float longest = kOutlierFactor * *median;
+	const float share = 1 / static_cast<float>(std::ranges::count_if(lengths_, [&](float x) { return x <= longest; }));
 	squares_.clear();
 	std::fill_n(mean, padded, 0.0F);
 	for (size_t i = 0; i < codes.count; i++) {
 		coder_->widen(codes[i], point_);
 		squares_.push_back(squared_distance(point_, segment_mean_, padded));
-		const auto place = static_cast<uint32_t>(std::ranges::lower_bound(usual, length_of(i)) - usual.begin());
-		if (place == usual.size() || std::exchange(is_counted_[place], true))
+		if (length_of(i) > longest)
 			continue;
 		for (uint32_t d = 0; d < padded; d++)
 			mean[d] += share * point_[d];

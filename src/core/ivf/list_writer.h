@@ -59,7 +59,6 @@ private:
 	float *segment_mean_, *mean_, *point_;
 	float *centre_; /* rotated */
 	ArenaVector<float> lengths_, squares_;
-	ArenaVector<bool> is_counted_;  /* for each distinct length */
 	uint8_t *head_, *segment_head_; /* coded means */
 	uint64_t *bits_, *block_;
 };

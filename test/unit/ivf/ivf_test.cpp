@@ -106,6 +106,7 @@ TEST(Ivf, IsNotSlowedByOldVersionsOfLongRows)
 	DenseRows index(Metric::kInnerProduct, rows);
 	ASSERT_TRUE(index.add_segment(rows).is_ok());
 	EXPECT_STREQ(index.verify().message(), "");
+	EXPECT_GE(recall_of(index, queries), 0.95);
 	index.remove_rows([&](uint32_t row) { return row >= live; });
 	expect_cost_of_new_index(index, Metric::kInnerProduct, queries);
 }
@@ -122,6 +123,23 @@ TEST(Ivf, KeepsItsListOfFarRowsBesideCopiesOfTheLongest)
 	ASSERT_TRUE(index.add_segment(rows).is_ok());
 	index.remove_rows([&](uint32_t row) { return row >= live; });
 	expect_cost_of_new_index(index, Metric::kInnerProduct, queries);
+}
+
+/* Each query is a short row, and its best rows are copies of that row made long. */
+TEST(Ivf, FindsTheCopiesOfLongRows)
+{
+	std::vector<Values> rows = draw_vectors(3000, 96, 3, 0.3F),
+						queries = draw_vectors(kIvfQueries, 96, kIvfQueries, 0.3F);
+	for (size_t i = 0; i < rows.size(); i += 8)
+		kernels().scale_f32(rows[i].data(), 21, rows[i].data(), rows[i].size());
+	for (size_t i = 0; i < kIvfQueries * 40; i++) {
+		Values &copy = rows.emplace_back(queries[i % kIvfQueries]);
+		kernels().scale_f32(copy.data(), 20, copy.data(), copy.size());
+	}
+	DenseRows index(Metric::kInnerProduct, rows);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	EXPECT_STREQ(index.verify().message(), "");
+	EXPECT_GE(recall_of(index, queries), 0.99);
 }
 
 TEST(Ivf, DoesNotCountTheListsOfDeletedTopics)
