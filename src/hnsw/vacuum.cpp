@@ -598,6 +598,9 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 {
 	if (info->analyze_only) {
 		pages::call_autovacuum_if_due(info->index, kMethod);
+		/* Without pending rows, no merge looks at the centre. */
+		if (needs_new_centre(info->index))
+			pages::ask_for_merge(info->index);
 		measure_after_vacuum(info->index);
 		return stats;
 	}

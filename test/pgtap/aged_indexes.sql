@@ -23,6 +23,18 @@ VACUUM item;
 SELECT is(centre_version::int, 2, 'long rows do not hide that') FROM hnsw_stats('item_v');
 
 TRUNCATE item;
+INSERT INTO item SELECT id, noise(1) FROM generate_series(1, 600) id;
+ANALYZE item;
+DO $$BEGIN
+	FOR tries IN 1..6000 LOOP
+		EXIT WHEN (SELECT centre_version FROM hnsw_stats('item_v')) > 1;
+		PERFORM pg_sleep(0.02);
+		COMMIT;
+	END LOOP;
+END$$;
+SELECT is(centre_version::int, 2, 'ANALYZE calls a worker for it') FROM hnsw_stats('item_v');
+
+TRUNCATE item;
 INSERT INTO item SELECT id, CASE WHEN id % 3 = 0 THEN noise(1) ELSE v + noise(0.01) END FROM noise(1) v, generate_series(1, 600) id;
 REINDEX INDEX item_v;
 VACUUM item;

@@ -110,10 +110,9 @@ CREATE TABLE item AS SELECT id, (v + array_fill(0.3, '{128}')::vector)::vector(1
 CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops);
 DELETE FROM item;
 VACUUM item;
-ALTER INDEX item_v SET (pending_limit = 0); -- a merge would bring a new centre
+ALTER INDEX item_v SET (pending_limit = 0); -- a merge or ANALYZE would bring a new centre
 INSERT INTO item SELECT * FROM chunk WHERE id <= 2500;
 ALTER INDEX item_v RESET (pending_limit);
-ANALYZE item;
 SELECT cmp_ok(buffers(queries, 10, false)::numeric / buffers(queries, 40, false), '<', 0.6, 'a narrow beam among chunks is not repeated')
 FROM (VALUES ('SELECT v FROM chunk WHERE id <= 2500 AND id % 49 = 0')) t (queries);
 

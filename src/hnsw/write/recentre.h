@@ -3,7 +3,7 @@
  *
  * A RaBitQ code errs in proportion to its vector's distance from the centre. The centre comes from the first rows,
  * which may have been test rows, or embeddings of another model. So a compact index with its vectors at hand samples
- * its nodes after merges and VACUUM. If their mean is far away, it learns a new centre and model, and encodes all
+ * its nodes after merges, VACUUM and ANALYZE. If their mean is far away, it learns a new centre and model, and encodes all
  * records again, page by page. Edges stay as they are.
  *
  * Invariants:
