@@ -40,11 +40,25 @@ REINDEX INDEX item_v;
 VACUUM item;
 SELECT is(centre_version::int, 1, 'a crowd of near copies does not draw the centre to it') FROM hnsw_stats('item_v');
 
+-- Far test rows give the centre, and so many rows are merged in bulk before it is replaced.
+DROP INDEX item_v;
+TRUNCATE item;
+INSERT INTO item SELECT -id, noise(1) + array_fill(2.5, '{96}')::vector FROM generate_series(1, 100) id;
+CREATE INDEX item_v ON item USING hnsw (v vector_ip_ops) WITH (pending_limit = 100000);
+DELETE FROM item;
+VACUUM item;
+INSERT INTO item SELECT id, v + noise(1) FROM noise(1.7) v, generate_series(1, 8400) id;
+VACUUM item;
+SELECT average_degree AS merged_degree FROM hnsw_stats('item_v') \gset
+REINDEX INDEX item_v;
+SELECT cmp_ok(:merged_degree / average_degree, '>', 0.95::float8, 'a bulk merge does not suffer from a far centre') FROM hnsw_stats('item_v');
+DROP INDEX item_v;
+
 -- ---- hubs ----
 
 -- Short rows are nearer to all others than those are to each other. Only a merge of so many rows has helpers.
 TRUNCATE item;
-ALTER INDEX item_v SET (pending_limit = 100000);
+CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops) WITH (pending_limit = 100000);
 INSERT INTO item SELECT id, noise(CASE WHEN id % 100 = 0 THEN 0.05 ELSE 1 END) FROM generate_series(1, 5100) id;
 SET max_parallel_maintenance_workers = 1;
 DO $$BEGIN PERFORM hnsw_merge('item_v'); END$$;

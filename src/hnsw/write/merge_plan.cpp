@@ -8,9 +8,11 @@ extern "C" {
 }
 
 #include "hnsw/copy/node_source.h"
+#include "hnsw/pages/indexed_value.h"
 #include "hnsw/pages/options.h"
 #include "hnsw/pages/pending.h"
 #include "hnsw/write/pace.h"
+#include "hnsw/write/recentre.h"
 #include "pg/core_threads.h"
 #include "vecext/hnsw/select.h"
 #include "workers/process.h"
@@ -26,6 +28,24 @@ batch::PlanOptions plan_options(const IndexHandle &handle, int threads)
 	const size_t memory = static_cast<size_t>(maintenance_work_mem) * 1024 / 8 * 7;
 	return {&handle.space, candidates_for(layout, handle.format.m, handle.format.ef_construction),
 			neighbours_at_first(layout, handle.format.m), threads, memory};
+}
+
+/* The index gets a new centre only after the merge. Rows that are rounded around a far one would get poor edges. */
+const float *centre_for(PageGraph &graph, std::span<const PendingEntry> entries)
+{
+	constexpr size_t kMostRows = 256;
+	const IndexHandle &handle = graph.handle();
+	const size_t dims = handle.format.dims, wanted = std::min(entries.size(), kMostRows);
+	auto *rows = static_cast<float *>(palloc(sizeof(float) * dims * wanted)), *end = rows;
+	for (size_t i = 0; i < wanted; i++) {
+		const PendingEntry &entry = entries[i * entries.size() / wanted];
+		if (const void *value = graph.read_value({entry.value_block, entry.value_item}, &entry.row)) {
+			const float scale = handle.metric() == Metric::kCosine ? 1 / entry.norm : 1;
+			kernels().scale_f32(widened(handle.format, value, end), scale, end, dims);
+			end += dims;
+		}
+	}
+	return fitting_centre({rows, end}, {handle.space.centre, dims});
 }
 
 } /* namespace */
@@ -62,7 +82,10 @@ MergePlan *MergePlan::make(PageGraph &graph, std::span<const PendingEntry> entri
 	MemoryContextRegisterResetCallback(CurrentMemoryContext, &self->at_end_);
 	if (!self->list_nodes(graph, giving_way))
 		return nullptr;
-	const batch::PlanOptions options = plan_options(graph.handle(), pg::maintenance_threads());
+	self->space_ = graph.handle().space;
+	self->space_.centre = centre_for(graph, entries);
+	batch::PlanOptions options = plan_options(graph.handle(), pg::maintenance_threads());
+	options.space = &self->space_;
 	/* The metapage may have counted too few nodes. */
 	const uint64 rows = self->old_nodes_ + entries.size();
 	if (self->old_nodes_ == 0 || rows > options.most_rows() || !self->plan_.init(options, rows).is_ok() ||

@@ -56,6 +56,7 @@ private:
 	bool list_nodes(PageGraph &graph, GivingWay &giving_way);
 	bool read_values(PageGraph &graph, std::span<const PendingEntry> entries, GivingWay &giving_way);
 
+	CodeSpace space_ = {}; /* that of the index, with a centre that fits the entries */
 	batch::NeighbourPlan plan_;
 	ArenaVector<uint32> nodes_; /* by row of the plan */
 	const IndexFormat *format_ = nullptr;

@@ -64,6 +64,11 @@ bool lie_on_one_side(std::span<const float> rows, std::span<const float> centre)
 		   kLeastDisplacement * all_squares * static_cast<double>(count);
 }
 
+double misfit_of(std::span<const float> rows, std::span<const float> centre)
+{
+	return lie_on_one_side(rows, centre) ? pg::value_or_raise(ivf::misfit_of_centre(rows, centre)) : 1;
+}
+
 /* Leaves out few rows, unless most of the file is empty. The same state of an index gives the same sample. */
 ValueSample sample_values(Relation index, const MetaPage &meta, uint32 wanted)
 {
@@ -91,8 +96,7 @@ ValueSample sample_values(Relation index, const MetaPage &meta, uint32 wanted)
 		kernels().scale_f32(widened(format, value, row), scale, row, dims);
 	}
 	const std::span<float> drawn(rows, dims * count);
-	const std::span<const float> centre(handle->space.centre, dims);
-	return {drawn, lie_on_one_side(drawn, centre) ? pg::value_or_raise(ivf::misfit_of_centre(drawn, centre)) : 1};
+	return {drawn, misfit_of(drawn, {handle->space.centre, dims})};
 }
 
 const float *mean_of_rows(const float *rows, size_t count, size_t dims)
@@ -214,6 +218,13 @@ template <class Work> bool in_own_memory(Work work)
 }
 
 } /* namespace */
+
+const float *fitting_centre(std::span<float> rows, std::span<const float> centre)
+{
+	if (!(misfit_of(rows, centre) > kMostMisfit))
+		return centre.data();
+	return mean_of_rows(rows.data(), pg::value_or_raise(ivf::keep_usual_rows(rows, centre.size())), centre.size());
+}
 
 bool needs_new_centre(Relation index)
 {

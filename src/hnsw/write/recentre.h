@@ -13,6 +13,8 @@
  */
 #pragma once
 
+#include <span>
+
 #include "hnsw/pages/pages.h"
 
 extern "C" {
@@ -20,6 +22,9 @@ extern "C" {
 }
 
 namespace vecext::hnsw {
+
+/* `centre` if it fits this sample of rows, and else their middle. For cosine, the rows are directions. It reorders them. */
+const float *fitting_centre(std::span<float> rows, std::span<const float> centre);
 
 /* Whether a pass is unfinished, or a sample says that one should begin. It takes no heavyweight lock, and reads a few
  * hundred pages. */
