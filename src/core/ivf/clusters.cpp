@@ -6,7 +6,6 @@
 #include <cmath>
 #include <numeric>
 #include <optional>
-#include <ranges>
 #include <utility>
 
 #include "core/batch/cells.h"
@@ -124,18 +123,17 @@ Status Clusters::add_centres(uint32_t rows, uint32_t wanted)
 	return with_team(options_, wanted, padded, size_t{rows} * 2 * sizeof(uint32_t), work);
 }
 
-/* Goes through the squares beyond `usual`, which are sorted with the most unusual one first. It notes the crowds, and
- * returns the square at which the outliers end. Copies have a quota of their own, so that a few rows with many versions
- * cannot take the places of all others. */
-template <class Squares> float Clusters::end_of_outliers(const Squares &squares, float usual, size_t quota)
+/* Goes down the sorted squares beyond `usual`. It notes the crowds, and returns the square at which the far rows end.
+ * Copies have a quota of their own, so that a few rows with many versions cannot take the places of all others. */
+float Clusters::end_of_far_rows(std::span<const float> squares, float usual, size_t quota)
 {
 	constexpr uint64_t kLeastSampled = 4; /* fewer can be equal by chance */
 	const uint64_t fewest_of_crowd = std::max(kLeastSampled, uint64_t{kLeastRowsPerCluster} * sample_size_ / rows_);
 	std::optional<float> limit;
 	size_t distinct = 0, all = 0;
-	for (auto first = squares.begin(); first != squares.end();) {
+	for (auto first = squares.rbegin(); first != squares.rend();) {
 		const float square = *first;
-		const auto end = std::find_if(first + 1, squares.end(), [&](float other) { return other != square; });
+		const auto end = std::find_if(first + 1, squares.rend(), [&](float other) { return other != square; });
 		const auto count = static_cast<size_t>(end - std::exchange(first, end));
 		if (count >= fewest_of_crowd && crowd_count_ < kMostCrowds)
 			crowds_[crowd_count_++] = square;
@@ -145,7 +143,8 @@ template <class Squares> float Clusters::end_of_outliers(const Squares &squares,
 	return limit.value_or(usual);
 }
 
-/* Every search scans the outliers. So each of their clusters has at most as many different rows as 16 usual lists. */
+/* Every search scans the outliers. So each of their clusters has at most as many different rows as 16 usual lists.
+ * Short rows get no crowds. Those lists would rank first for most queries, and use up their effort. */
 void Clusters::learn_usual_squares()
 {
 	constexpr float kLeastFactor = 2 * 2;
@@ -156,12 +155,11 @@ void Clusters::learn_usual_squares()
 	const auto quota = static_cast<size_t>(share * sample_size_);
 	const float most = squares[sample_size_ / 2] * kLeastFactor, least = squares[sample_size_ / 2] / kLeastFactor;
 	const std::span far(std::ranges::upper_bound(squares, most), squares.end());
-	const std::span near(squares.begin(), std::ranges::lower_bound(squares, least));
 	crowds_ = arena_.allocate<float>(kMostCrowds);
 	if (coder_->metric() != Metric::kCosine)
-		greatest_square_ = end_of_outliers(std::views::reverse(far), most, quota);
+		greatest_square_ = end_of_far_rows(far, most, quota);
 	if (coder_->metric() == Metric::kL2)
-		least_square_ = end_of_outliers(near, least, quota);
+		least_square_ = std::min(least, squares[quota]);
 	std::sort(crowds_, crowds_ + crowd_count_);
 }
 

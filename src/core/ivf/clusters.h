@@ -62,7 +62,7 @@ private:
 
 	/* Returns the row's squared distance from the mean. */
 	float find_direction(const uint8_t *code, float *direction) const;
-	template <class Squares> float end_of_outliers(const Squares &squares, float usual, size_t quota);
+	float end_of_far_rows(std::span<const float> squares, float usual, size_t quota);
 	void learn_usual_squares();
 	uint16_t cluster_by_length(float square) const;
 	Status add_centres(uint32_t rows, uint32_t wanted);

@@ -88,7 +88,7 @@ bool CopyWalk::begin(IndexSearch *search)
 		return false;
 	/* The walk's margin holds more nodes for a far query. That is enough for the default recall. */
 	if (search->aim.target.recall <= kDefaultRecall || !far_query_needs_more(*search) ||
-		!is_far_query(search, {rows.begin() + known, rows.end()}))
+		farness_of_query(search, {rows.begin() + known, rows.end()}) != Farness::kFar)
 		return true;
 	raise_effort_for_far_query(search);
 	return run_round(*open.copy, promised_ef(search->progress));

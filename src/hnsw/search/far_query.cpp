@@ -110,16 +110,18 @@ bool aims_at_recall(const IndexSearch &search)
 
 } /* namespace */
 
-bool is_far_query(IndexSearch *search, std::span<const FoundRow> rows)
+Farness farness_of_query(IndexSearch *search, std::span<const FoundRow> rows)
 {
 	const SearchQuery &query = search->query.core;
 	if (!aims_at_recall(*search) || rows.empty() || query.examples != nullptr ||
 		search->reader.handle->format.exact_in_heap())
-		return false;
+		return Farness::kNear;
 	PageGraph &graph = search->reader.graph;
 	const FoundRow nearest = std::ranges::min(rows, {}, &FoundRow::distance);
-	return is_far_from_node(graph, query.value, nearest.node, sample_edges(graph, nearest.node)) ||
-		   is_far_from_node(graph, query.value, nearest.node, next_nodes(rows, nearest.distance));
+	if (is_far_from_node(graph, query.value, nearest.node, sample_edges(graph, nearest.node)))
+		return Farness::kFar;
+	return is_far_from_node(graph, query.value, nearest.node, next_nodes(rows, nearest.distance)) ? Farness::kInDoubt
+																								  : Farness::kNear;
 }
 
 bool far_query_needs_more(const IndexSearch &search)

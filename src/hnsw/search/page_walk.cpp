@@ -217,12 +217,16 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 							&walk);
 	};
 	const auto prepare_for_far_query = [&] {
-		if (!is_beam_flat(search->layer.beam) || !is_far_query(search, found()))
+		const Farness farness = is_beam_flat(search->layer.beam) ? farness_of_query(search, found()) : Farness::kNear;
+		if (farness == Farness::kNear)
 			return false;
 		wide = descend_widely(search->reader, search->query.core, meta.state.entry_point, search->layer.counters);
-		if (!far_query_needs_more(*search))
-			return has_missed_any(wide, found(), search->layer.beam.threshold());
-		raise_effort_for_far_query(search);
+		const bool needs_more = far_query_needs_more(*search);
+		if ((farness == Farness::kInDoubt || !needs_more) &&
+			!has_missed_any(wide, found(), search->layer.beam.threshold()))
+			return false;
+		if (needs_more)
+			raise_effort_for_far_query(search);
 		return true;
 	};
 	if (is_fine || has_only_fine_codes(*search->reader.handle, search->query.core)) {
