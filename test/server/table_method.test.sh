@@ -15,7 +15,7 @@ sql "CREATE FUNCTION other_method(internal) RETURNS table_am_handler AS '\$libdi
 	ALTER DATABASE postgres SET default_table_access_method = other"
 
 # The nearest of the rows that pass, by the settings $1 and exactly.
-nearest="SELECT id FROM items WHERE id % 3 = 0 AND note < 2 ORDER BY v"
+nearest="SELECT id FROM items WHERE id % 3 = 0 AND note IN (0, 1) ORDER BY v"
 same_nearest() {
 	local strategy expected found
 	expected=$(sql "SET enable_indexscan = off; $nearest $operator new_value(9) LIMIT 10")
@@ -30,10 +30,10 @@ for name in coded compact sparse; do
 	layout $name
 	hnsw_table 2000 "pending_limit = 100000"
 	is "$(sql "SELECT amname FROM pg_class JOIN pg_am a ON a.oid = relam WHERE relname = 'items'")" other "$name: the table is of that method"
-	# Few rows to a page, so that a small bitmap has no room for them.
+	# Few rows to a page, so that a small bitmap has no room for them. A B-tree would give a list instead.
 	sql "ALTER TABLE items SET (fillfactor = 10);
 		INSERT INTO items (id, note, seed, v) SELECT seed, seed % 5, seed, new_value(seed) FROM generate_series(2001, 6000) AS seed;
-		CREATE INDEX ON items (note);
+		CREATE INDEX ON items USING hash (note);
 		DELETE FROM items WHERE id % 7 = 0; UPDATE items SET note = note + 1 WHERE id % 11 = 0"
 	sql "VACUUM ANALYZE items"
 	hnsw_churned "$name" # that VACUUM ends by merging two thirds of the rows

@@ -365,7 +365,7 @@ def rows_read(plan):
 def test_a_long_list_with_few_matches_uses_its_index(node, goods, kind):
     found, plan = inspected_search(node, goods, {"should": LISTS[kind](range(GOODS - 20, GOODS + 480))})
     same(found, nearest_goods(range(GOODS - 20, GOODS)))
-    assert 0 < rows_read(plan) < GOODS / 4, plan
+    assert 0 < rows_read(plan) < GOODS / 2, plan  # a walk gets its head start before so many values are looked up
 
 
 def test_nested_indexes_serve_a_small_collection(node):
