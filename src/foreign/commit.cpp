@@ -10,7 +10,6 @@
 extern "C" {
 #include "access/xact.h"
 #include "commands/tablecmds.h"
-#include "storage/predicate.h"
 #include "storage/proc.h"
 #include "utils/guc.h"
 }
@@ -307,6 +306,21 @@ void want_written_points(SentRows sent, bool relies_on_reads)
 	});
 }
 
+/* The node's transaction then counts as their reader too, so it meets a rival that commits during this COMMIT. If it
+ * did so for a view that this transaction has written, the two would conflict. */
+void want_read_views(const List *views, bool writes_own_node)
+{
+	List *others = list_copy(views);
+	for (const WriteTarget *target : all_write_targets())
+		if (const Oid view = views != NIL ? view_named_as(target->remote) : InvalidOid; list_member_oid(views, view)) {
+			want_as_read(target->remote);
+			others = list_delete_oid(others, view);
+		}
+	for (int i = 0; writes_own_node && i < list_length(others); i++)
+		if (const auto table = collection_of_view(list_nth_oid(others, i)); table && !has_written_own_tables(*table))
+			want_as_read(*table);
+}
+
 struct SnapshotCheck {
 	const WriteTarget *target;
 	std::span<const IdBytes> ids;
@@ -391,6 +405,7 @@ void reserve_check_and_send(std::span<const LockedPoint> locks, SentRows sent)
 	for_each_batch(sent, [&](const WriteTarget &, std::string_view) { batches++; });
 	if (batches > 1 || relies_on_reads || IsolationIsSerializable()) {
 		want_turns_of_reads();
+		want_read_views(views_read, writes_own_node);
 		want_written_points(sent, relies_on_reads);
 		take_reservations();
 	}
@@ -407,7 +422,7 @@ void reserve_check_and_send(std::span<const LockedPoint> locks, SentRows sent)
 		declare_serial_writes(sent);
 	/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */
 	PreCommit_on_commit_actions();
-	PreCommit_CheckForSerializationFailure();
+	check_serial_commit();
 	if (batches > 1)
 		send_in_two_passes(sent);
 	else

@@ -108,6 +108,13 @@ bool is_on_own_node(const RemoteTable &table)
 	return !view.is_of_peer && view.is_of(table);
 }
 
+std::optional<RemoteTable> collection_of_view(Oid view)
+{
+	const char *name = get_rel_name(view);
+	const std::optional<Endpoint> own = name ? own_endpoint(own_view(view).owner) : std::nullopt;
+	return own && description_of({*own, name}) ? std::optional<RemoteTable>({*own, name}) : std::nullopt;
+}
+
 bool has_written_own_tables(const RemoteTable &table)
 {
 	const OwnView view = own_view_of(table);

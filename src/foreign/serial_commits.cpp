@@ -27,6 +27,7 @@ extern "C" {
 
 #include <algorithm>
 #include <span>
+#include <utility>
 
 #include "foreign/aliases.h"
 
@@ -117,6 +118,8 @@ SERIALIZABLEXACT *own_serial_state()
 	return static_cast<SERIALIZABLEXACT *>(ShareSerializableXact());
 }
 
+SerCommitSeqNo checked_at; /* by check_serial_commit(), or 0 */
+
 bool has_overwritten_read()
 {
 	const SERIALIZABLEXACT *own = own_serial_state();
@@ -190,6 +193,23 @@ void refuse_overwritten_reads()
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("could not serialize access due to a concurrent change of rows that were read"),
 						errhint("The transaction might succeed if retried.")));
+}
+
+/* Only this backend sets prepareSeqNo, so reading it needs no lock. */
+void check_serial_commit()
+{
+	PreCommit_CheckForSerializationFailure();
+	checked_at = own_serial_state() ? own_serial_state()->prepareSeqNo : 0;
+}
+
+void end_serial_commit(bool has_committed)
+{
+	const SerCommitSeqNo time = std::exchange(checked_at, 0);
+	if (time == 0 || !has_committed)
+		return;
+	LWLockAcquire(SerializableXactHashLock, LW_EXCLUSIVE);
+	own_serial_state()->prepareSeqNo = time;
+	LWLockRelease(SerializableXactHashLock);
 }
 
 void declare_reads_of_views(const List *views)

@@ -48,6 +48,13 @@ List *views_read_serially();
  * under the snapshot. PostgreSQL would miss a cycle through both, so any overwritten read raises 40001. */
 void refuse_overwritten_reads();
 
+/* PostgreSQL's last check, before a node's transaction commits for this one. Raises 40001. */
+void check_serial_commit();
+
+/* For transaction.h. PostgreSQL repeats that check, and would then take this transaction for the later of the two. A
+ * rival that conflicts with both would pass. So after the commit, the time of the first check counts again. */
+void end_serial_commit(bool has_committed);
+
 /* Each counts as a read of all points. */
 void declare_reads_of_views(const List *views);
 

@@ -587,18 +587,22 @@ def test_reads_through_a_view_guard_writes_through_foreign_tables(servers, pair)
 
 
 def test_a_rival_during_the_commit_of_a_views_reader_hides_no_skew(servers, pair, seeds):
-    """The reader of one collection's view writes the other's foreign table. Many rows make its COMMIT long."""
+    """The reader of one collection's view writes the other's foreign table. Many rows make its COMMIT long.
+
+    The owner of the second server may not write the view, so vecextd writes for it."""
     (mixed, viewer), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
-    for seed, turn in itertools.product(seeds, range(10)):
+    import_from(mixed, "ungranted", servers[0], "secret")
+    mixed("CREATE ROLE ungranted; ALTER SERVER ungranted OWNER TO ungranted")
+    for seed, turn, schema in itertools.product(seeds, range(10), ("banks", "ungranted")):
         open_accounts(servers[0])
-        mixed(f"{begin}; TABLE qdrant.east; {upsert_points('banks.west', range(1000), 1)}")
+        mixed(f"{begin}; TABLE qdrant.east; {upsert_points(f'{schema}.west', range(1000), 1)}")
         viewer(f"{begin}; SELECT FROM qdrant.west WHERE id = 1")
         with ThreadPoolExecutor() as pool:
             first = pool.submit(mixed, "COMMIT")
             time.sleep(random.Random(f"{seed} {turn}").random() / 40)
             second = pool.submit(viewer, f"{ADD.format('qdrant.east', 1)}; COMMIT")
         errors = {error.sqlstate for commit in (first, second) if (error := commit.exception())}
-        same(errors, {"40001"}, f"seed {seed}, turn {turn}")
+        same(errors, {"40001"}, f"seed {seed}, turn {turn}, {schema}")
         viewer("ROLLBACK")
 
 
