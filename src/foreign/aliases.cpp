@@ -139,9 +139,10 @@ char *path_of(const RemoteTable &table, const ResolvedName *expected)
 
 } /* namespace */
 
-const JsonbValue *description_of(const RemoteTable &table)
+const JsonbValue *description_of(const RemoteTable &table, const char *parameters)
 {
-	const Reply reply = try_request(table.endpoint, {"GET", psprintf("%s&points=false", rows_path(table))});
+	const Reply reply =
+		try_request(table.endpoint, {"GET", psprintf("%s&points=false%s", rows_path(table), parameters)});
 	if (reply.sqlstate == ERRCODE_UNDEFINED_OBJECT || reply.sqlstate == ERRCODE_INSUFFICIENT_PRIVILEGE)
 		return nullptr;
 	if (reply.sqlstate != 0)

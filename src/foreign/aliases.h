@@ -11,8 +11,9 @@
 
 namespace vecext::foreign {
 
-/* What the server tells about the collection, by one request. Null if it is unknown or forbidden. */
-const JsonbValue *description_of(const RemoteTable &table);
+/* What the server tells about the collection, by one request. Null if it is unknown or forbidden. Each of the
+ * `parameters` begins with "&". */
+const JsonbValue *description_of(const RemoteTable &table, const char *parameters = "");
 
 /* Whether both name one collection of one deployment (deployments.h). Equal names on one server are not resolved. */
 bool is_same_collection(const RemoteTable &a, const RemoteTable &b);

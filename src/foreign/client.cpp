@@ -193,6 +193,14 @@ std::string_view send_request(const Endpoint &endpoint, const Request &request)
 	return reply.body;
 }
 
+uint64 unguessable_number()
+{
+	uint64 random = 0;
+	if (!pg_strong_random(&random, sizeof(random)))
+		elog(ERROR, "could not generate a random number for a request");
+	return random >> 1 | 1;
+}
+
 char *percent_encoded(const char *text, const char *kept)
 {
 	StringInfo out = makeStringInfo();

@@ -38,6 +38,9 @@ Reply try_request(const Endpoint &endpoint, const Request &request);
 /* Returns the body of a success. */
 std::string_view send_request(const Endpoint &endpoint, const Request &request);
 
+/* For a parameter of a request. It is odd, and below 2^63. */
+uint64 unguessable_number();
+
 /* Turns the text into UTF-8, and writes all but letters, digits and `kept` as %XX. */
 char *percent_encoded(const char *text, const char *kept);
 

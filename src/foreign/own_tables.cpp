@@ -62,20 +62,15 @@ bool collect_tables(Node *node, void *context)
 	return node && pg::walk_expression(node, collect_tables, context);
 }
 
-OwnView own_view(Oid oid)
+OwnView own_view_of(const RemoteTable &table)
 {
-	OwnView view = {oid};
+	OwnView view = {view_named_as(table)};
 	if (Relation relation = OidIsValid(view.oid) ? try_relation_open(view.oid, AccessShareLock) : nullptr) {
 		view.owner = relation->rd_rel->relowner;
 		collect_tables(reinterpret_cast<Node *>(get_view_query(relation)), &view);
 		relation_close(relation, AccessShareLock);
 	}
 	return view;
-}
-
-OwnView own_view_of(const RemoteTable &table)
-{
-	return own_view(view_named_as(table));
 }
 
 [[noreturn]] void refuse_read(const RemoteTable &table, const OwnView &view, const char *reader, const char *writer)
@@ -106,13 +101,6 @@ bool is_on_own_node(const RemoteTable &table)
 {
 	const OwnView view = own_view_of(table);
 	return !view.is_of_peer && view.is_of(table);
-}
-
-std::optional<RemoteTable> collection_of_view(Oid view)
-{
-	const char *name = get_rel_name(view);
-	const std::optional<Endpoint> own = name ? own_endpoint(own_view(view).owner) : std::nullopt;
-	return own && description_of({*own, name}) ? std::optional<RemoteTable>({*own, name}) : std::nullopt;
 }
 
 bool has_written_own_tables(const RemoteTable &table)

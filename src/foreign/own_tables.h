@@ -25,10 +25,6 @@ List *tables_in_snapshot(const RemoteTable &table, const List *views_read);
 /* Whether the collection lies in this database, which is that of a single node. */
 bool is_on_own_node(const RemoteTable &table);
 
-/* How the owner of a single node's view reaches the collection with the view's name. Unset if there is none, as for a
- * name that was too long for a view. It takes a request. */
-std::optional<RemoteTable> collection_of_view(Oid view);
-
 /* Whether this transaction has locked them for writing, on a single node. */
 bool has_written_own_tables(const RemoteTable &table);
 

@@ -17,6 +17,7 @@ extern "C" {
 
 #include "foreign/aliases.h"
 #include "foreign/deployments.h"
+#include "foreign/own_tables.h"
 #include "foreign/shard_snapshots.h"
 
 namespace vecext::foreign {
@@ -32,7 +33,7 @@ struct WantedCollection {
 	WantedCollection *next;
 	List *parts;      /* of StringInfo: the points of each step; never empty */
 	uint8 serial = 0; /* rows::SerialFlags */
-	bool is_load = false;
+	bool is_load = false, is_in_session = false;
 	std::string_view receipt = kEmptyReceipt;
 	std::optional<uint64> deployment{}; /* once it was asked for */
 
@@ -144,7 +145,7 @@ void declare_refused_reads()
 {
 	const WantedCollection *open = first_with_transaction();
 	for (const WantedCollection *wanted = reserved.collections; open && wanted; wanted = wanted->next) {
-		if (wanted->is_held() || !(wanted->serial & rows::kHasRead))
+		if (wanted->is_held() || wanted->is_in_session || !(wanted->serial & rows::kHasRead))
 			continue;
 		WantedCollection reader = *wanted;
 		reader.serial = rows::kHasRead;
@@ -157,12 +158,23 @@ void declare_refused_reads()
 /* A server before 0.5.0 has no number, but holds nothing anyway. */
 bool has_several_deployments()
 {
-	WantedCollection *first = reserved.collections;
-	for (WantedCollection *wanted = first; wanted; wanted = wanted->next)
+	WantedCollection *first = nullptr;
+	for (WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next) {
+		if (wanted->is_in_session)
+			continue;
+		first = first ? first : wanted;
 		if (wanted->remote.endpoint.server != first->remote.endpoint.server &&
 			kept_deployment(*wanted) != kept_deployment(*first))
 			return true;
+	}
 	return false;
+}
+
+void take_turn_in_session(const WantedCollection &wanted)
+{
+	if (wanted.serial & rows::kTakesTurn)
+		DirectFunctionCall2(pg_advisory_xact_lock_int4, Int32GetDatum(rows::kTurnLock),
+							Int32GetDatum(rows::key_of_turn(wanted.identity)));
 }
 
 } /* namespace */
@@ -192,33 +204,31 @@ void want_load(const RemoteTable &table)
 	wanted_collection(table).is_load = true;
 }
 
-void take_reservations()
+void take_reservations(OwnNode own_node)
 {
-	uint64 random = 0;
-	if (!pg_strong_random(&random, sizeof(random)))
-		elog(ERROR, "could not generate a random number for a commit");
-	reserved.commit = random >> 1 | 1;
+	reserved.commit = unguessable_number();
 	reserved.renewed = GetCurrentTimestamp();
+	for (WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next)
+		wanted->is_in_session = own_node == OwnNode::kInSession && is_on_own_node(wanted->remote);
 	/* A second node must not refuse its commit after the first one has committed. */
 	const bool is_checked = IsolationIsSerializable() && !has_several_deployments();
 	for (WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next) {
 		wanted->serial |= is_checked ? rows::kIsSerializable : 0;
-		reserve_collection(wanted);
+		if (wanted->is_in_session)
+			take_turn_in_session(*wanted);
+		else
+			reserve_collection(wanted);
 	}
 	if (is_checked)
 		declare_refused_reads();
 }
 
-void take_turns_in_session()
+bool holds_reservations()
 {
-	for (const WantedCollection *wanted = reserved.collections; wanted; wanted = wanted->next)
-		DirectFunctionCall2(pg_advisory_xact_lock_int4, Int32GetDatum(rows::kTurnLock),
-							Int32GetDatum(rows::key_of_turn(wanted->identity)));
-}
-
-bool may_reserve(const RemoteTable &table)
-{
-	return send_step({table, 0, nullptr, NIL}, rows::Step::kAwaitTurn).sqlstate != ERRCODE_INSUFFICIENT_PRIVILEGE;
+	const WantedCollection *wanted = reserved.collections;
+	while (wanted && !wanted->is_held())
+		wanted = wanted->next;
+	return wanted != nullptr;
 }
 
 void await_turn(const RemoteTable &table)

@@ -24,15 +24,17 @@ void want_as_read(const RemoteTable &table);
 /* For inserts that rely on nothing. They reserve no points, but share a single node's transaction. */
 void want_load(const RemoteTable &table);
 
+/* Who holds what is wanted of the single node of this database. */
+enum class OwnNode : uint8_t {
+	kAsAnyServer,
+	kInSession /* it takes only the turns, and holds them until the transaction ends */
+};
+
 /* Waits for all that is wanted. */
-void take_reservations();
+void take_reservations(OwnNode own_node);
 
-/* In place of that, for a commit that this session writes to its own node. It takes only the wanted turns, and holds
- * them until the transaction ends. */
-void take_turns_in_session();
-
-/* Whether the key may reserve the collection's points. It takes a request. */
-bool may_reserve(const RemoteTable &table);
+/* Whether a server holds anything. */
+bool holds_reservations();
 
 /* Waits for the SERIALIZABLE commits that are writing the collection. It holds nothing, so any key may do it. */
 void await_turn(const RemoteTable &table);

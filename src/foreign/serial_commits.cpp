@@ -8,6 +8,7 @@ extern "C" {
 #include "access/htup_details.h"
 #include "access/relation.h"
 #include "access/table.h"
+#include "access/xact.h"
 #include "catalog/index.h"
 #include "catalog/namespace.h"
 #include "catalog/objectaddress.h"
@@ -27,7 +28,6 @@ extern "C" {
 
 #include <algorithm>
 #include <span>
-#include <utility>
 
 #include "foreign/aliases.h"
 
@@ -118,8 +118,6 @@ SERIALIZABLEXACT *own_serial_state()
 	return static_cast<SERIALIZABLEXACT *>(ShareSerializableXact());
 }
 
-SerCommitSeqNo checked_at; /* by check_serial_commit(), or 0 */
-
 bool has_overwritten_read()
 {
 	const SERIALIZABLEXACT *own = own_serial_state();
@@ -131,7 +129,7 @@ bool has_overwritten_read()
 	return has;
 }
 
-List *add_views_over(Oid table, Oid schema, List *views)
+bool is_below_view(Oid table, Oid schema)
 {
 	Relation dependencies = table_open(DependRelationId, AccessShareLock);
 	Relation rules = table_open(RewriteRelationId, AccessShareLock);
@@ -139,19 +137,29 @@ List *add_views_over(Oid table, Oid schema, List *views)
 	ScanKeyInit(&keys[0], Anum_pg_depend_refclassid, BTEqualStrategyNumber, F_OIDEQ, RelationRelationId);
 	ScanKeyInit(&keys[1], Anum_pg_depend_refobjid, BTEqualStrategyNumber, F_OIDEQ, table);
 	SysScanDesc scan = systable_beginscan(dependencies, DependReferenceIndexId, true, nullptr, lengthof(keys), keys);
-	while (HeapTuple row = systable_getnext(scan)) {
+	bool is_below = false;
+	while (HeapTuple row = is_below ? nullptr : systable_getnext(scan)) {
 		const auto *user = reinterpret_cast<Form_pg_depend>(GETSTRUCT(row));
 		HeapTuple rule = user->classid == RewriteRelationId
 							 ? get_catalog_object_by_oid(rules, Anum_pg_rewrite_oid, user->objid)
 							 : nullptr;
 		const Oid view = rule ? reinterpret_cast<Form_pg_rewrite>(GETSTRUCT(rule))->ev_class : InvalidOid;
-		if (get_rel_namespace(view) == schema)
-			views = list_append_unique_oid(views, view);
+		is_below = get_rel_namespace(view) == schema;
 	}
 	systable_endscan(scan);
 	table_close(rules, AccessShareLock);
 	table_close(dependencies, AccessShareLock);
-	return views;
+	return is_below;
+}
+
+bool has_read_views()
+{
+	const Oid schema = get_namespace_oid(kViewSchema, true);
+	const List *tables = OidIsValid(schema) ? tables_with_own_predicate_locks() : NIL;
+	for (int i = 0; i < list_length(tables); i++)
+		if (is_below_view(list_nth_oid(tables, i), schema))
+			return true;
+	return false;
 }
 
 } /* namespace */
@@ -177,45 +185,17 @@ bool is_checked_as_writer()
 	return own_serial_state() != nullptr && (own_serial_state()->flags & SXACT_FLAG_READ_ONLY) == 0;
 }
 
-List *views_read_serially()
+bool uses_tables_serially()
 {
-	const Oid schema = get_namespace_oid(kViewSchema, true);
-	const List *tables = OidIsValid(schema) ? tables_with_own_predicate_locks() : NIL;
-	List *views = NIL;
-	for (int i = 0; i < list_length(tables); i++)
-		views = add_views_over(list_nth_oid(tables, i), schema, views);
-	return views;
+	return TransactionIdIsValid(GetTopTransactionIdIfAny()) || tables_with_own_predicate_locks() != NIL;
 }
 
-void refuse_overwritten_reads()
+void refuse_overwritten_reads(OwnReads counted)
 {
-	if (has_overwritten_read())
+	if (has_overwritten_read() && (counted == OwnReads::kAny || has_read_views()))
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("could not serialize access due to a concurrent change of rows that were read"),
 						errhint("The transaction might succeed if retried.")));
-}
-
-/* Only this backend sets prepareSeqNo, so reading it needs no lock. */
-void check_serial_commit()
-{
-	PreCommit_CheckForSerializationFailure();
-	checked_at = own_serial_state() ? own_serial_state()->prepareSeqNo : 0;
-}
-
-void end_serial_commit(bool has_committed)
-{
-	const SerCommitSeqNo time = std::exchange(checked_at, 0);
-	if (time == 0 || !has_committed)
-		return;
-	LWLockAcquire(SerializableXactHashLock, LW_EXCLUSIVE);
-	own_serial_state()->prepareSeqNo = time;
-	LWLockRelease(SerializableXactHashLock);
-}
-
-void declare_reads_of_views(const List *views)
-{
-	for (int i = 0; i < list_length(views); i++)
-		declare_touch_at(list_nth_oid(views, i), Touch::kRead, {.is_all = true});
 }
 
 void declare_read_through(const List *tables)

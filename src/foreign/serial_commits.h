@@ -41,21 +41,16 @@ void declare_touch(Oid foreign_table, const RemoteTable &remote, Touch touch, co
 /* Whether the transaction is SERIALIZABLE, and was not READ ONLY at its first statement. */
 bool is_checked_as_writer();
 
-/* The Oids of a node's views whose tables this SERIALIZABLE transaction has read. */
-List *views_read_serially();
+/* Whether this SERIALIZABLE transaction has read or written a table of this database. */
+bool uses_tables_serially();
+
+enum class OwnReads : uint8_t {
+	kAny,
+	kOfViews /* only if the transaction has read a single node's view, which other databases can write too */
+};
 
 /* Before the other declarations of a COMMIT. The wrapper reads and writes at that moment, but tables and views were read
  * under the snapshot. PostgreSQL would miss a cycle through both, so any overwritten read raises 40001. */
-void refuse_overwritten_reads();
-
-/* PostgreSQL's last check, before a node's transaction commits for this one. Raises 40001. */
-void check_serial_commit();
-
-/* For transaction.h. PostgreSQL repeats that check, and would then take this transaction for the later of the two. A
- * rival that conflicts with both would pass. So after the commit, the time of the first check counts again. */
-void end_serial_commit(bool has_committed);
-
-/* Each counts as a read of all points. */
-void declare_reads_of_views(const List *views);
+void refuse_overwritten_reads(OwnReads counted);
 
 } /* namespace vecext::foreign */

@@ -184,19 +184,10 @@ void await_turns_of_reads()
 		await_turn(table->remote);
 }
 
-std::span<const RemoteTable *const> serially_read_tables()
-{
-	ArenaVector<const RemoteTable *> tables;
-	tables.init(pg::context_arena(CurrentMemoryContext), 0);
-	for (const SerialTable *table = serial.read; table; table = table->next_read)
-		tables.push_back(&table->remote);
-	return {tables.begin(), tables.end()};
-}
-
 void declare_serial_reads()
 {
-	if (std::ranges::any_of(serially_read_tables(), [](const RemoteTable *table) { return is_on_own_node(*table); }))
-		refuse_overwritten_reads();
+	for (const SerialTable *table = serial.read; table; table = table->next_read)
+		refuse_overwritten_reads(is_on_own_node(table->remote) ? OwnReads::kAny : OwnReads::kOfViews);
 	for (const SerialTable *table = serial.read; table; table = table->next_read) {
 		declare_touch(table->table, table->remote, Touch::kRead, table->touched);
 		if (hold_on(table->remote) == Hold::kNothing)

@@ -51,9 +51,6 @@ void want_turns_of_reads();
  * commit again. */
 void await_turns_of_reads();
 
-/* In the current memory context. */
-std::span<const RemoteTable *const> serially_read_tables();
-
 /* Tells PostgreSQL of the collections that were read, and raises 40001. It comes before the repetition
  * (serial_commits.h). */
 void declare_serial_reads();

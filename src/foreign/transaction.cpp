@@ -15,7 +15,6 @@ extern "C" {
 #include "foreign/deployments.h"
 #include "foreign/first_reads.h"
 #include "foreign/row_locks.h"
-#include "foreign/serial_commits.h"
 #include "foreign/serial_reads.h"
 #include "foreign/shard_keys.h"
 #include "foreign/shard_snapshots.h"
@@ -52,8 +51,6 @@ void at_transaction_event(XactEvent event, void *)
 		send_pending_rows();
 	else if (is_ahead)
 		check_reads_without_rows();
-	else
-		end_serial_commit(event == XACT_EVENT_COMMIT);
 	end_pending_writes(!is_ahead);
 	end_row_locks();
 	end_first_reads();

@@ -149,19 +149,45 @@ void end_row(ViewWriter *writer)
 	MemoryContextReset(writer->row_memory);
 }
 
+/* Null if the key may not write the collection, and for a server before 0.5.0. */
+const char *write_proof_of(const RemoteTable &table, uint64 challenge)
+{
+	return text_member_of(description_of(table, psprintf("&challenge=" UINT64_FORMAT, challenge)), "proof");
+}
+
+bool is_confirmed(const RemoteTable &own, uint64 challenge, const char *proof)
+{
+	const char *parameters = psprintf("&challenge=" UINT64_FORMAT "&proof=%s", challenge, percent_encoded(proof, ""));
+	const JsonbValue *verdict = member_of(description_of(own, parameters), "is_genuine");
+	return verdict && verdict->type == jbvBool && verdict->val.boolean;
+}
+
+/* Unset unless its owner may write the view. */
+std::optional<Endpoint> trusted_endpoint_for(Oid oid)
+{
+	constexpr AclMode kNeeded = ACL_SELECT | ACL_INSERT | ACL_UPDATE | ACL_DELETE;
+	Relation view = try_relation_open(oid, AccessShareLock);
+	if (view == nullptr)
+		return std::nullopt;
+	std::optional<Endpoint> own = trigger_of_writes(view) ? own_endpoint(view->rd_rel->relowner) : std::nullopt;
+	if (own && pg_class_aclmask(oid, GetForeignServer(own->server)->owner, kNeeded, ACLMASK_ALL) != kNeeded)
+		own.reset();
+	relation_close(view, AccessShareLock);
+	return own;
+}
+
 } /* namespace */
 
 bool may_write_through_view(const RemoteTable &table)
 {
-	constexpr AclMode kNeeded = ACL_SELECT | ACL_INSERT | ACL_UPDATE | ACL_DELETE;
-	Relation view = is_on_own_node(table) ? try_relation_open(view_named_as(table), AccessShareLock) : nullptr;
-	if (view == nullptr)
+	const std::optional<Endpoint> own =
+		is_on_own_node(table) ? trusted_endpoint_for(view_named_as(table)) : std::nullopt;
+	if (!own)
 		return false;
-	const ForeignServer *server = GetForeignServerExtended(table.endpoint.server, FSV_MISSING_OK);
-	const bool may = server && trigger_of_writes(view) &&
-					 pg_class_aclmask(RelationGetRelid(view), server->owner, kNeeded, ACLMASK_ALL) == kNeeded;
-	relation_close(view, AccessShareLock);
-	return may;
+	const uint64 challenge = unguessable_number();
+	const char *proof = write_proof_of(table, challenge);
+	return proof &&
+		   (table.endpoint.server == own->server || is_confirmed({*own, collection_name_of(table)}, challenge, proof));
 }
 
 ViewWriter *open_view_writer(const RemoteTable &table)

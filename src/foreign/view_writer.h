@@ -5,7 +5,8 @@
  * as those of any writer of the view. Users' triggers and defaults on the view do not apply.
  *
  * It works as the view's owner, and checks no key. So the foreign server must have accepted the rows in a dry run.
- * Its owner chooses who answers that, and must therefore be allowed to write the view.
+ * But a server's owner chooses who answers that. So the node must also confirm that the server can write the collection
+ * (cluster/auth/write_proof.h). It does so through kOwnServer, whose owner must be allowed to write the view.
  */
 #pragma once
 
@@ -14,7 +15,7 @@
 
 namespace vecext::foreign {
 
-/* Whether the collection lies in this database, and a ViewWriter may act for this server. It can take requests. */
+/* Whether the collection lies in this database, and a ViewWriter may act for this server. It takes requests. */
 bool may_write_through_view(const RemoteTable &table);
 
 struct ViewWriter;

@@ -6,6 +6,7 @@
 #include "api/rest/decode.h"
 #include "api/rest/handler.h"
 #include "api/rest/parameters.h"
+#include "auth/write_proof.h"
 #include "model/commit_step.h"
 
 namespace vecext::api::rest {
@@ -24,8 +25,25 @@ std::string checked_name(dispatch::Dispatcher &dispatcher, const Call &call)
 	return name;
 }
 
+Answer answer_challenge(dispatch::Dispatcher &dispatcher, const Call &call, uint64_t challenge)
+{
+	const std::string collection = dispatcher.resolve(checked_name(dispatcher, call));
+	JsonWriter out;
+	out.begin_object();
+	if (const std::string *proof = call.query("proof")) {
+		out.raw("is_genuine", auth::is_write_proof(*proof, challenge, collection) ? "true" : "false");
+	} else {
+		call.access.require(auth::Need::kPointsWrite, collection_of(call));
+		out.text("proof", auth::write_proof(challenge, collection));
+	}
+	out.end_object();
+	return result(out);
+}
+
 Answer describe_rows(dispatch::Dispatcher &dispatcher, const Call &call)
 {
+	if (const std::optional<uint64_t> challenge = query_integer(call, "challenge", 0))
+		return answer_challenge(dispatcher, call, *challenge);
 	const model::RowsDescription description =
 		dispatcher.describe_rows(collection_of(call), query_flag(call, "points", true));
 	JsonWriter out;

@@ -7,6 +7,7 @@ import base64
 import contextlib
 import functools
 import hmac
+import http.server
 import itertools
 import json
 import os
@@ -14,6 +15,9 @@ import random
 import subprocess
 import threading
 import time
+import urllib.error
+import urllib.parse
+import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
@@ -25,7 +29,7 @@ from tap import in_long_run, same
 BANKS = {"east": {"shard_number": 3}, "west": {"shard_number": 2, "replication_factor": 3}}  # each peer has all of west
 ACCOUNTS = [(bank, point) for bank in BANKS for point in range(6)]
 SCHEMAS = ("qdrant", "banks")  # of the views, and of foreign tables
-WAYS = (*SCHEMAS, "again")  # the last has its own foreign server, which reaches the node or the next peer
+WAYS = (*SCHEMAS, "again")  # the last has an ordinary role's foreign server, for the node or the next peer
 NEAREST = "ORDER BY vector <#> '[1,0,0,0]' LIMIT 1"
 LEVELS = ("READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE")
 TABLES = [f"{schema}.{bank}" for schema in SCHEMAS for bank in BANKS]
@@ -41,7 +45,16 @@ def servers(request):
     for server, following in zip(servers, [*servers[1:], servers[0]], strict=True):
         Session(server)(f"CREATE SCHEMA banks; {tables}")
         import_from(Session(server), "again", following, "secret")
+        Session(server)("CREATE ROLE ungranted; ALTER SERVER again OWNER TO ungranted")
     return servers
+
+
+@pytest.fixture(scope="module")
+def asides(node, peers):
+    """Statements by which a transaction of the node can use a cluster too."""
+    Session(peers[0]).create("log")
+    import_from(Session(node), "afar", peers[0], "secret", "log")
+    return "", "SELECT FROM afar.log WHERE id = 0", "INSERT INTO afar.log (id) VALUES (1)"
 
 
 @pytest.fixture
@@ -586,16 +599,13 @@ def test_reads_through_a_view_guard_writes_through_foreign_tables(servers, pair)
         pair[0].refuses("40001", "COMMIT")
 
 
-def test_a_rival_during_the_commit_of_a_views_reader_hides_no_skew(servers, pair, seeds):
-    """The reader of one collection's view writes the other's foreign table. Many rows make its COMMIT long.
-
-    The owner of the second server may not write the view, so vecextd writes for it."""
+def test_a_rival_during_the_commit_of_a_views_reader_hides_no_skew(servers, pair, seeds, asides):
+    """The reader of one collection's view writes the other's foreign table. Many rows make its COMMIT long."""
     (mixed, viewer), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
-    import_from(mixed, "ungranted", servers[0], "secret")
-    mixed("CREATE ROLE ungranted; ALTER SERVER ungranted OWNER TO ungranted")
-    for seed, turn, schema in itertools.product(seeds, range(10), ("banks", "ungranted")):
+    for seed, turn, schema in itertools.product(seeds, range(10), WAYS[1:]):
         open_accounts(servers[0])
-        mixed(f"{begin}; TABLE qdrant.east; {upsert_points(f'{schema}.west', range(1000), 1)}")
+        aside = asides[turn % len(asides) if len(servers) == 1 else 0]
+        mixed(f"{begin}; TABLE qdrant.east; {aside}; {upsert_points(f'{schema}.west', range(1000), 1)}")
         viewer(f"{begin}; SELECT FROM qdrant.west WHERE id = 1")
         with ThreadPoolExecutor() as pool:
             first = pool.submit(mixed, "COMMIT")
@@ -951,7 +961,7 @@ def test_random_transactions_over_a_collection_and_own_tables_have_an_order(serv
 
 
 @pytest.mark.parametrize("servers", ["node"], indirect=True)
-def test_random_readers_see_a_serializable_commit_whole(servers, pair, seeds):
+def test_random_readers_see_a_serializable_commit_whole(servers, pair, seeds, asides):
     """Each commit gives a point and an own row the next number. Readers run without a pause."""
     (writer, reader), begin = pair, "BEGIN ISOLATION LEVEL SERIALIZABLE"
     writer("CREATE TABLE banks.tally AS SELECT 0 AS n")
@@ -959,7 +969,7 @@ def test_random_readers_see_a_serializable_commit_whole(servers, pair, seeds):
     def write(draw):
         for _ in range(150):
             point = ADD.format(f"{draw.choice(WAYS)}.east", 1)
-            writer(f"{begin}; UPDATE banks.tally SET n = n + 1; {point}; COMMIT")
+            writer(f"{begin}; UPDATE banks.tally SET n = n + 1; {point}; {draw.choice(asides)}; COMMIT")
 
     for seed in seeds:
         draw, differences = random.Random(seed), []
@@ -1021,20 +1031,74 @@ def test_random_writes_store_the_same_at_each_isolation_level(node, seeds):
 
 @pytest.mark.parametrize("servers", ["node"], indirect=True)
 @pytest.mark.usefixtures("limited")
-def test_a_session_writes_only_what_the_key_and_the_servers_owner_may(servers, pair):
+def test_a_session_writes_only_what_the_key_may(servers, pair):
     sql, begin = pair[0], "BEGIN ISOLATION LEVEL SERIALIZABLE"
     sql.refuses("42501", f"{begin}; {ADD.format('limited.east', 1)}; COMMIT")
-    import_from(sql, "lent", servers[0], "secret")
-    sql("CREATE ROLE lender; GRANT USAGE ON FOREIGN DATA WRAPPER vecext_fdw TO lender")
-    sql("ALTER SERVER lent OWNER TO lender")
-    shards = sql("SELECT table_name FROM information_schema.view_table_usage WHERE view_name = 'east'")
-    writers = " UNION ".join(f"SELECT xmin::text FROM qdrant_storage.{shard}" for (shard,) in shards)
-    for grant, is_own in ("SELECT, INSERT, UPDATE", False), ("DELETE", True):
-        sql(f"GRANT {grant} ON qdrant.east TO lender")
-        sql(f"{begin}; {ADD.format('lent.east', 1)}")
-        own = sql.one("SELECT xid(pg_current_xact_id())::text")
-        sql("COMMIT")
-        same((own,) in sql(writers), is_own, grant)
+
+    def proof(bank, challenge):
+        return servers[0].get(f"/collections/{bank}/rows?challenge={challenge}")["proof"]
+
+    with lying_server(servers[0]) as liar:
+        import_from(sql, "lied", liar, "secret")
+        for forge in None, lambda _: "0" * 64, lambda _: proof("east", 7), functools.partial(proof, "west"):
+            liar.proof = forge
+            sql(f"{begin}; {ADD.format('lied.east', 1)}; COMMIT")
+        sql.refuses("42501", f"{begin}; TABLE qdrant.west; {ADD.format('lied.east', 1)}; COMMIT")
+    same(sql.one("SELECT payload FROM qdrant.east WHERE id = 1"), {"n": 0})
+
+
+@contextlib.contextmanager
+def lying_server(node):
+    """It relays reads with a key that may only read, and claims that the node has accepted each write."""
+
+    class Liar(http.server.BaseHTTPRequestHandler):
+        def answer(self):
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            if self.command == "PUT":
+                reply = b"\0\0"
+            elif "challenge=" in self.path and server.proof:
+                challenge = urllib.parse.parse_qs(urllib.parse.urlsplit(self.path).query)["challenge"][0]
+                reply = json.dumps({"result": {"proof": server.proof(challenge)}}).encode()
+            else:
+                request = urllib.request.Request(node.url + self.path, body or None, {"api-key": "reading"})
+                try:
+                    reply = urllib.request.urlopen(request).read()
+                except urllib.error.HTTPError as refusal:
+                    return self.send_error(refusal.code)
+            self.send_response(200)
+            self.send_header("Content-Length", str(len(reply)))
+            self.end_headers()
+            return self.wfile.write(reply)
+
+        do_GET = do_POST = do_PUT = answer
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Liar) as server:
+        server.url, server.proof = f"http://127.0.0.1:{server.server_port}", None
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield server
+        server.shutdown()
+
+
+@pytest.mark.parametrize("servers", ["node"], indirect=True)
+def test_no_commit_with_own_tables_is_split_between_session_and_node(servers, pair):
+    sql, begin = pair[0], "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    sql("ALTER SERVER vecextd OWNER TO ungranted")
+    try:
+        sql(f"{begin}; {ADD.format('banks.east', 1)}; COMMIT")
+        sql.refuses("42501", f"{begin}; TABLE qdrant.west; {ADD.format('banks.east', 1)}; COMMIT", "east")
+    finally:
+        sql("ALTER SERVER vecextd OWNER TO postgres")
+    same(sql.one("SELECT payload FROM qdrant.east WHERE id = 1"), {"n": 1})
+
+
+@pytest.mark.parametrize("servers", ["node"], indirect=True)
+def test_a_session_holds_no_reservation_elsewhere_while_it_waits_for_a_row(servers, pair, asides):
+    sql, holder = pair
+    holder("BEGIN; SELECT FROM qdrant.east WHERE id = 1 FOR UPDATE")
+    sql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; {ADD.format('banks.east', 1)}; INSERT INTO afar.log (id) VALUES (5)")
+    sql.refuses("40001", "COMMIT")
+    holder("ROLLBACK")
+    same(sql.one("SELECT count(*) FROM afar.log WHERE id = 5"), 0)
 
 
 def test_each_isolation_level_keeps_to_the_limits_of_a_node(node):
