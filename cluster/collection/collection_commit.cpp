@@ -90,7 +90,7 @@ void count_written_rows(Collection &target, model::ShardId shard)
 }
 
 /* After a dry run, a session may write the rows itself (src/foreign/view_writer.h). Strict mode then needs the counts
- * of the sessions before it. The claim ends before the session writes, and the disk's guard takes over. */
+ * of the sessions before it. The claim ends before the session writes, and the view's trigger takes over. */
 void admit_callers_writes(Collection &target, const model::RowWrites &writes, const model::UpdateParams &params)
 {
 	constexpr uint64_t kMostBytes = uint64_t{1} << 50;

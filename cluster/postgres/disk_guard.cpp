@@ -26,14 +26,11 @@ constexpr uint64_t kPlentyBytes = uint64_t{8} << 30;
 constexpr uint64_t kFastestBytesPerMillisecond = 2 << 20;
 constexpr uint64_t kCopiesOfData = 3; /* the table, an index and the log */
 
-/* Index builds, loads of snapshots, sessions that add rows through a view's trigger, and the backends that the pool has
- * named. That trigger reads the settings unless it deletes (collection/catalog/view_writes.cpp). */
+/* Index builds, loads of snapshots, and the backends that the pool has named. */
 constexpr char kCancelGrowth[] =
 	"SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' "
 	"AND (pid IN (SELECT pid FROM pg_stat_progress_create_index UNION ALL "
-	"SELECT pid FROM pg_stat_progress_copy WHERE command = 'COPY FROM' UNION ALL "
-	"(SELECT pid FROM pg_locks WHERE relation = to_regclass('qdrant_storage.sql_writes') AND mode = 'RowExclusiveLock' "
-	"INTERSECT SELECT pid FROM pg_locks WHERE relation = to_regclass('qdrant_storage.settings'))) "
+	"SELECT pid FROM pg_stat_progress_copy WHERE command = 'COPY FROM') "
 	"OR pid = ANY ('{{{}}}'))";
 
 DiskGuard *the_guard = nullptr;

@@ -9,8 +9,13 @@
 #include "pg/compat.h"
 
 extern "C" {
+#include "access/table.h"
+#include "catalog/objectaddress.h"
 #include "miscadmin.h"
+#include "storage/freespace.h"
+#include "utils/acl.h"
 #include "utils/guc.h"
+#include "utils/rel.h"
 }
 
 #include "pg/settings.h"
@@ -20,6 +25,31 @@ namespace vecext::pages {
 namespace {
 
 int merge_min_free_space = 0;
+
+uint64_t bytes_to_keep()
+{
+	return static_cast<uint64_t>(merge_min_free_space) << 20;
+}
+
+/* A disk that tells nothing about itself counts as empty. */
+uint64_t free_disk_bytes()
+{
+	struct statvfs disk = {};
+	const bool is_known = merge_min_free_space > 0 && statvfs(DataDir, &disk) == 0 && disk.f_blocks > 0;
+	return is_known ? uint64_t{disk.f_bavail} * disk.f_frsize : UINT64_MAX;
+}
+
+/* In the larger of the table and its TOAST table. The free space map learns of deleted rows from VACUUM. */
+bool has_reusable_page(Relation table)
+{
+	Relation toast =
+		OidIsValid(table->rd_rel->reltoastrelid) ? table_open(table->rd_rel->reltoastrelid, AccessShareLock) : nullptr;
+	Relation larger = toast && RelationGetNumberOfBlocks(toast) > RelationGetNumberOfBlocks(table) ? toast : table;
+	const bool has_page = GetPageWithFreeSpace(larger, BLCKSZ / 4) != InvalidBlockNumber;
+	if (toast)
+		table_close(toast, AccessShareLock);
+	return has_page;
+}
 
 } /* namespace */
 
@@ -33,11 +63,22 @@ void define_merge_room()
 
 bool has_room_to_merge(uint64_t new_pages)
 {
-	struct statvfs disk = {};
-	if (merge_min_free_space == 0 || statvfs(DataDir, &disk) != 0 || disk.f_blocks == 0)
-		return true;
-	const uint64_t needed = (static_cast<uint64_t>(merge_min_free_space) << 20) + new_pages * BLCKSZ;
-	return uint64_t{disk.f_bavail} * disk.f_frsize >= needed;
+	return free_disk_bytes() >= bytes_to_keep() + new_pages * BLCKSZ;
+}
+
+/* A row that takes the room of a deleted one needs the disk only for its WAL, which may have half of the kept space. */
+VECEXT_FUNCTION(vecext_has_room)
+{
+	Relation table = table_open(PG_GETARG_OID(0), AccessShareLock);
+	if (const AclResult access = pg_class_aclcheck(RelationGetRelid(table), GetUserId(), ACL_INSERT);
+		access != ACLCHECK_OK)
+		aclcheck_error(access, OBJECT_TABLE, RelationGetRelationName(table));
+	const uint64_t free = free_disk_bytes();
+	const bool has_room =
+		free >= bytes_to_keep() ||
+		(free >= bytes_to_keep() / 2 && RELKIND_HAS_STORAGE(table->rd_rel->relkind) && has_reusable_page(table));
+	table_close(table, NoLock);
+	PG_RETURN_BOOL(has_room);
 }
 
 } /* namespace vecext::pages */

@@ -1,5 +1,5 @@
 -- merge_room.sql: with too little free disk space, rows stay pending and are still found.
-SELECT plan(15);
+SELECT plan(18);
 
 CREATE TABLE item (id int, v vector(2), s sparsevec(2));
 CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops);
@@ -10,12 +10,15 @@ SET vecext.merge_min_free_space = '2000TB';
 SET enable_seqscan = off;
 DELETE FROM item WHERE id = 50;
 VACUUM (INDEX_CLEANUP on) item;
+SELECT ok(NOT vecext_has_room('item'), 'a table has no room');
+SELECT throws_ok($$SET LOCAL ROLE pg_monitor; SELECT vecext_has_room('item')$$, '42501');
 SELECT is(hnsw_merge('item_v'), 0::bigint, 'hnsw merges nothing');
 SELECT is(inverted_merge('item_s'), 0::bigint, 'inverted merges nothing');
 SELECT is((SELECT id FROM item ORDER BY v <-> '[50,1]' LIMIT 1), 49, 'hnsw finds the rows');
 SELECT is((SELECT id FROM item ORDER BY s <#> '{1:1}/2' LIMIT 1), 49, 'inverted finds the rows');
 
 SET vecext.merge_min_free_space = '1MB';
+SELECT ok(vecext_has_room('item'), 'a table has room');
 SELECT is(hnsw_merge('item_v'), 49::bigint, 'hnsw merges when there is room');
 SELECT is(inverted_merge('item_s'), 49::bigint, 'inverted merges when there is room');
 

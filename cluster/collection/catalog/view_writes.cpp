@@ -69,7 +69,10 @@ END)sql";
 /* A view's rows are not locked when they are read. Without the comparison, a concurrent change would be lost. */
 constexpr char kShardBranch[] = R"sql(
 	WHEN {shard} THEN
-		IF TG_OP = 'INSERT' THEN
+		IF TG_OP <> 'DELETE' AND NOT {has_room} THEN
+			RAISE configuration_limit_exceeded USING MESSAGE = 'the disk is almost full',
+				HINT = 'Delete points of this collection, delete collections or snapshots, or enlarge the disk.';
+		ELSIF TG_OP = 'INSERT' THEN
 			INSERT INTO {table} AS t (id, version, {columns}) VALUES (NEW.id, next_version, {values})
 			ON CONFLICT (id) DO UPDATE SET {assignments} RETURNING (t.xmax = 0)::integer, t.version INTO growth, NEW.version;
 		ELSIF TG_OP = 'UPDATE' THEN
@@ -146,10 +149,13 @@ std::string write_function_text(const StoredCollection &collection)
 	std::vector<uint32_t> shards;
 	for (const shard::ShardState &state : collection.shards) {
 		shards.push_back(state.shard);
-		branches += fmt::format(fmt::runtime(kShardBranch), arg("shard", state.shard),
-								arg("table", "qdrant_storage." + shard::shard_table(collection.number, state.shard)),
-								arg("columns", columns), arg("values", values), arg("assignments", assignments),
-								arg("is_as_read", is_as_read));
+		const std::string table = "qdrant_storage." + shard::shard_table(collection.number, state.shard);
+		const std::string has_room = postgres::has_own("vecext_has_room(regclass)")
+										 ? fmt::format("%1$s.vecext_has_room('{}'::regclass)", table)
+										 : "true";
+		branches += fmt::format(fmt::runtime(kShardBranch), arg("shard", state.shard), arg("table", table),
+								arg("has_room", has_room), arg("columns", columns), arg("values", values),
+								arg("assignments", assignments), arg("is_as_read", is_as_read));
 	}
 	const std::string shard = shards.size() == 1
 								  ? std::to_string(shards.front())

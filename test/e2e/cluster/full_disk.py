@@ -6,6 +6,7 @@ import contextlib
 import errno
 import os
 import random
+import re
 import shutil
 import subprocess
 import time
@@ -154,13 +155,12 @@ def test_a_commit_from_sql_does_not_fit(cluster):
 
 @pytest.mark.parametrize("schema", ["public", "qdrant"])
 def test_sessions_fill_the_disk_together(cluster, schema):
-    """Each commit would fit alone. They write through foreign tables, or through views. The guard needs time to cancel
-    them, which the headroom of a smaller disk would not give."""
-    node, names = on_disk(cluster.single(), 768).start(), [f"part{i}" for i in range(6)]
+    """Each commit would fit alone. They write through foreign tables, or through views."""
+    node, names = on_disk(cluster.single(), 256).start(), [f"part{i}" for i in range(6)]
     for name in names:
         create(node, name, hnsw_config={"m": 0})
     node.psql("IMPORT FOREIGN SCHEMA qdrant FROM SERVER vecextd INTO public")
-    take_space(node, leaving=190 * MB)
+    take_space(node, leaving=130 * MB)
     rows = "SELECT generate_series(1, 6000), array_fill(1, '{1024}')::vector"
 
     def load(name):
@@ -173,6 +173,32 @@ def test_sessions_fill_the_disk_together(cluster, schema):
     counts = {count(node, name) for name in names}
     assert 0 in counts and counts <= {0, 6000}, counts
     assert "No space left" not in node.log()
+    never_crashed(node)
+
+
+def test_random_writes_through_a_view_stop_in_time_and_resume_after_deletions(cluster):
+    """Statements of every size go on after their errors. The newest points stay, so no file can shrink."""
+    node, draw = on_disk(cluster.single(), 128).start(), random.Random(int(os.environ.get("SEED", "1")))
+    create(node, "large", hnsw_config={"m": 0})
+    rows = "SELECT generate_series({}, {}), array_fill(1, '{{1024}}')::vector"
+
+    def inserts(first, last, most):
+        while first < last:
+            start, first = first, first + draw.choice((1, 1, draw.randint(1, most)))
+            yield f"INSERT INTO qdrant.large (id, vector) {rows.format(start, first - 1)};"
+
+    script = "\n".join([*inserts(0, 10_000, 1000), *inserts(20_000, 40_000, 10)])
+    psql = [f"{os.environ['STAGE_BIN']}/psql", "-Xq", node.conninfo]
+    tried = subprocess.run(psql, input=script, capture_output=True, text=True, check=False)
+    assert set(re.findall("(?:ERROR|FATAL|PANIC): +(.*)", tried.stderr)) == {"the disk is almost full"}, tried.stderr[-500:]
+    newest = "SELECT id FROM qdrant.large ORDER BY id DESC LIMIT 100"
+    node.psql(f"DELETE FROM qdrant.large WHERE id NOT IN ({newest}) AND id::text::int < 6000")
+
+    def is_written():
+        with contextlib.suppress(AssertionError):
+            return node.psql(f"INSERT INTO qdrant.large (id, vector) {rows.format(0, 1999)}") is not None
+
+    wait_until(is_written, "the room of deleted points")
     never_crashed(node)
 
 
