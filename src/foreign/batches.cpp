@@ -74,20 +74,6 @@ void send_batch(const WriteTarget &target, std::string_view batch, SendPass pass
 	MemoryContextDelete(memory);
 }
 
-/* A transaction at the server takes its rows at once. Other batches get a dry run, so that a bad row or a conflict in
- * the last one does not leave the others written. */
-void send_in_two_passes(const CommitRows &sent)
-{
-	for_each_batch(sent, [](const WriteTarget &target, std::string_view batch) {
-		hold_to_collection(target.remote);
-		send_batch(target, batch, hold_on(target.remote) == Hold::kTransaction ? SendPass::kOnly : SendPass::kDryRun);
-	});
-	for_each_batch(sent, [](const WriteTarget &target, std::string_view batch) {
-		if (hold_on(target.remote) != Hold::kTransaction)
-			send_batch(target, batch, SendPass::kChecked);
-	});
-}
-
 } /* namespace */
 
 void begin_batches()
@@ -127,7 +113,7 @@ void check_other_keys()
 }
 
 /* The first batch that adds rows names the room. */
-void get_rows_accepted(const CommitRows &rows)
+void get_rows_accepted(const CommitRows &rows, const Endpoint *judge)
 {
 	constexpr int64 kRowHead = 64;
 	const auto adds_rows = [](const WriteTarget &target) { return target.form.kind != rows::Write::kDelete; };
@@ -135,19 +121,32 @@ void get_rows_accepted(const CommitRows &rows)
 	rows.for_each([&](const PendingRow &row) { bytes += adds_rows(*row.target) ? kRowHead + row.values.size() : 0; });
 	for_each_batch(rows, [&](const WriteTarget &target, std::string_view batch) {
 		hold_to_collection(target.remote);
-		send_batch(target, batch, SendPass::kDryRun,
+		WriteTarget asked = target;
+		asked.remote = judge ? RemoteTable{*judge, collection_name_of(target.remote)} : target.remote;
+		send_batch(asked, batch, SendPass::kDryRun,
 				   adds_rows(target) ? psprintf("&bytes=" INT64_FORMAT, std::exchange(bytes, 0)) : "");
 	});
 }
 
-void send_rows(const CommitRows &rows, int batches)
+void stage_rows(const CommitRows &rows, int batches)
 {
-	if (batches > 1)
-		send_in_two_passes(rows);
-	else
-		for_each_batch(rows, [](const WriteTarget &target, std::string_view batch) {
+	if (batches == 1 && !holds_reservations())
+		return;
+	for_each_batch(rows, [&](const WriteTarget &target, std::string_view batch) {
+		hold_to_collection(target.remote);
+		if (hold_on(target.remote) == Hold::kTransaction)
 			send_batch(target, batch, SendPass::kOnly);
-		});
+		else if (batches > 1)
+			send_batch(target, batch, SendPass::kDryRun);
+	});
+}
+
+void write_staged_rows(const CommitRows &rows, int batches)
+{
+	for_each_batch(rows, [&](const WriteTarget &target, std::string_view batch) {
+		if (hold_on(target.remote) != Hold::kTransaction)
+			send_batch(target, batch, batches > 1 ? SendPass::kChecked : SendPass::kOnly);
+	});
 	while (send_for_good(commit_next_transaction))
 		continue;
 }

@@ -25,10 +25,15 @@ int count_batches(const CommitRows &rows);
  * to the others. */
 void check_other_keys();
 
-/* A dry run of rows that the session will write itself. It also asks the node for room for all of them. */
-void get_rows_accepted(const CommitRows &rows);
+/* A dry run of rows that the session will write itself. It also asks the node for room for all of them. If `judge` is
+ * not null, it replaces the servers of the rows. */
+void get_rows_accepted(const CommitRows &rows, const Endpoint *judge = nullptr);
 
-/* Writes them, and commits the transactions of reservations.h. `batches` is their count. */
-void send_rows(const CommitRows &rows, int batches);
+/* The first of two passes. A transaction at a server takes its rows, and other batches get a dry run. So a bad row or a
+ * conflict in the last one does not leave the others written. `batches` is their count. */
+void stage_rows(const CommitRows &rows, int batches);
+
+/* Writes the other batches, and commits the transactions of reservations.h. */
+void write_staged_rows(const CommitRows &rows, int batches);
 
 } /* namespace vecext::foreign */

@@ -144,20 +144,23 @@ void reserve_check_and_write()
 	for (const SnapshotCheck &check : snapshot)
 		run_while_reserved([&] { check_snapshot(check); });
 	check_overwritten_points();
-	if (batches > 0)
-		refuse_overwritten_reads(OwnReads::kOfViews);
+	const bool relies_on_views = batches > 0 && IsolationIsSerializable() && has_read_views();
 	declare_serial_reads();
 	repeat_serial_reads();
 	if (IsolationIsSerializable())
 		declare_serial_writes(sent);
 	in_session.write();
 	in_session.end_translating_errors();
+	stage_rows(sent, batches);
+	/* A rival in another database may do the reverse. Both have written by now, so at least one sees the other. */
+	if (relies_on_views)
+		refuse_overwritten_reads();
 	if (batches > 0) {
 		/* PostgreSQL would take these steps after the rows are sent, and their errors would invite a second try. */
 		PreCommit_on_commit_actions();
 		PreCommit_CheckForSerializationFailure();
 	}
-	send_rows(sent, batches);
+	write_staged_rows(sent, batches);
 }
 
 void tell_what_is_written(void *)

@@ -11,7 +11,9 @@
 
 extern "C" {
 #include "access/xact.h"
+#include "storage/proc.h"
 #include "utils/fmgrprotos.h"
+#include "utils/guc.h"
 #include "utils/timestamp.h"
 }
 
@@ -172,6 +174,7 @@ bool has_several_deployments()
 
 void take_turn_in_session(const WantedCollection &wanted)
 {
+	limit_lock_waits(wanted.remote.endpoint.timeout);
 	if (wanted.serial & rows::kTakesTurn)
 		DirectFunctionCall2(pg_advisory_xact_lock_int4, Int32GetDatum(rows::kTurnLock),
 							Int32GetDatum(rows::key_of_turn(wanted.identity)));
@@ -221,6 +224,13 @@ void take_reservations(OwnNode own_node)
 	}
 	if (is_checked)
 		declare_refused_reads();
+}
+
+void limit_lock_waits(int seconds)
+{
+	if (const int64 most = std::min<int64>(int64{1000} * seconds, INT_MAX); LockTimeout == 0 || LockTimeout > most)
+		set_config_option("lock_timeout", psprintf(INT64_FORMAT, most), PGC_USERSET, PGC_S_SESSION, GUC_ACTION_LOCAL,
+						  true, 0, false);
 }
 
 bool holds_reservations()

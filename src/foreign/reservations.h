@@ -33,6 +33,10 @@ enum class OwnNode : uint8_t {
 /* Waits for all that is wanted. */
 void take_reservations(OwnNode own_node);
 
+/* Lowers lock_timeout until the transaction ends, because statement_timeout does not cover a COMMIT. With kInSession,
+ * take_reservations() does so with the timeouts of the own node's servers. */
+void limit_lock_waits(int seconds);
+
 /* Whether a server holds anything. */
 bool holds_reservations();
 

@@ -152,16 +152,6 @@ bool is_below_view(Oid table, Oid schema)
 	return is_below;
 }
 
-bool has_read_views()
-{
-	const Oid schema = get_namespace_oid(kViewSchema, true);
-	const List *tables = OidIsValid(schema) ? tables_with_own_predicate_locks() : NIL;
-	for (int i = 0; i < list_length(tables); i++)
-		if (is_below_view(list_nth_oid(tables, i), schema))
-			return true;
-	return false;
-}
-
 } /* namespace */
 
 void TouchedPoints::add(const IdBytes &id)
@@ -190,9 +180,19 @@ bool uses_tables_serially()
 	return TransactionIdIsValid(GetTopTransactionIdIfAny()) || tables_with_own_predicate_locks() != NIL;
 }
 
-void refuse_overwritten_reads(OwnReads counted)
+bool has_read_views()
 {
-	if (has_overwritten_read() && (counted == OwnReads::kAny || has_read_views()))
+	const Oid schema = get_namespace_oid(kViewSchema, true);
+	const List *tables = OidIsValid(schema) ? tables_with_own_predicate_locks() : NIL;
+	for (int i = 0; i < list_length(tables); i++)
+		if (is_below_view(list_nth_oid(tables, i), schema))
+			return true;
+	return false;
+}
+
+void refuse_overwritten_reads()
+{
+	if (has_overwritten_read())
 		ereport(ERROR, (errcode(ERRCODE_T_R_SERIALIZATION_FAILURE),
 						errmsg("could not serialize access due to a concurrent change of rows that were read"),
 						errhint("The transaction might succeed if retried.")));

@@ -44,13 +44,11 @@ bool is_checked_as_writer();
 /* Whether this SERIALIZABLE transaction has read or written a table of this database. */
 bool uses_tables_serially();
 
-enum class OwnReads : uint8_t {
-	kAny,
-	kOfViews /* only if the transaction has read a single node's view, which other databases can write too */
-};
+/* Whether it has read a single node's view, which other databases can write too. */
+bool has_read_views();
 
-/* Before the other declarations of a COMMIT. The wrapper reads and writes at that moment, but tables and views were read
- * under the snapshot. PostgreSQL would miss a cycle through both, so any overwritten read raises 40001. */
-void refuse_overwritten_reads(OwnReads counted);
+/* The wrapper reads and writes at the COMMIT, but tables and views were read under the snapshot. PostgreSQL would miss a
+ * cycle through both, so any overwritten read raises 40001. */
+void refuse_overwritten_reads();
 
 } /* namespace vecext::foreign */

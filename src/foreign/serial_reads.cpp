@@ -186,8 +186,11 @@ void await_turns_of_reads()
 
 void declare_serial_reads()
 {
-	for (const SerialTable *table = serial.read; table; table = table->next_read)
-		refuse_overwritten_reads(is_on_own_node(table->remote) ? OwnReads::kAny : OwnReads::kOfViews);
+	const SerialTable *own = serial.read;
+	while (own && !is_on_own_node(own->remote))
+		own = own->next_read;
+	if (own || (serial.read && has_read_views()))
+		refuse_overwritten_reads();
 	for (const SerialTable *table = serial.read; table; table = table->next_read) {
 		declare_touch(table->table, table->remote, Touch::kRead, table->touched);
 		if (hold_on(table->remote) == Hold::kNothing)

@@ -5,8 +5,6 @@
 
 extern "C" {
 #include "access/xact.h"
-#include "storage/proc.h"
-#include "utils/guc.h"
 }
 
 #include "foreign/batches.h"
@@ -44,14 +42,6 @@ private:
 	ViewWriter *writer_ = nullptr;
 };
 
-/* Until the transaction ends. A waiting COMMIT holds turns, and statement_timeout does not cover it. */
-void limit_lock_waits(int seconds)
-{
-	if (const int64 most = std::min<int64>(int64{1000} * seconds, INT_MAX); LockTimeout == 0 || LockTimeout > most)
-		set_config_option("lock_timeout", psprintf(INT64_FORMAT, most), PGC_USERSET, PGC_S_SESSION, GUC_ACTION_LOCAL,
-						  true, 0, false);
-}
-
 /* The node can write for a transaction that uses only the wrapper, as it does for another database. A node before
  * 0.5.0 has no other way. */
 void refuse_split_commit(const RemoteTable &table)
@@ -76,21 +66,27 @@ SessionWrites::SessionWrites(const CommitRows &rows, std::span<const LockedPoint
 			collections_ = bms_add_member(collections_, static_cast<int>(target->collection_number));
 	rows_ = rows.only(collections_);
 	get_rows_accepted(rows_);
-	for (const WriteTarget *target : all_write_targets())
-		if (rows_.has(*target) && !may_write_through_view(target->remote)) {
+	const Endpoint *judge = nullptr;
+	for (const WriteTarget *target : all_write_targets()) {
+		if (!rows_.has(*target))
+			continue;
+		const Endpoint *trusted = judge_of_view_writes(target->remote);
+		if (trusted == nullptr) {
 			refuse_split_commit(target->remote);
 			collections_ = nullptr;
 			return;
 		}
+		judge = trusted->server != target->remote.endpoint.server ? trusted : judge;
+	}
+	if (judge != nullptr)
+		get_rows_accepted(rows_, judge);
 	is_used_ = true;
 	for (const WriteTarget *target : all_write_targets())
-		if (rows_.has(*target)) {
+		if (rows_.has(*target))
 			want_turn(target->remote);
-			limit_lock_waits(target->remote.endpoint.timeout);
-		}
 	for (size_t i = 0; i < locks.size(); i++)
 		if (const RemoteTable *table = locks[i].table;
-			(i == 0 || table != locks[i - 1].table) && may_write_through_view(*table))
+			(i == 0 || table != locks[i - 1].table) && judge_of_view_writes(*table) != nullptr)
 			lockable_ = lappend(lockable_, const_cast<RemoteTable *>(table));
 }
 

@@ -162,32 +162,35 @@ bool is_confirmed(const RemoteTable &own, uint64 challenge, const char *proof)
 	return verdict && verdict->type == jbvBool && verdict->val.boolean;
 }
 
-/* Unset unless its owner may write the view. */
-std::optional<Endpoint> trusted_endpoint_for(Oid oid)
+bool is_trusted(const Endpoint &endpoint, Relation view)
 {
 	constexpr AclMode kNeeded = ACL_SELECT | ACL_INSERT | ACL_UPDATE | ACL_DELETE;
-	Relation view = try_relation_open(oid, AccessShareLock);
+	const ForeignServer *server = GetForeignServerExtended(endpoint.server, FSV_MISSING_OK);
+	return server && pg_class_aclmask(RelationGetRelid(view), server->owner, kNeeded, ACLMASK_ALL) == kNeeded;
+}
+
+const Endpoint *trusted_endpoint_for(const RemoteTable &table)
+{
+	Relation view = try_relation_open(view_named_as(table), AccessShareLock);
 	if (view == nullptr)
-		return std::nullopt;
-	std::optional<Endpoint> own = trigger_of_writes(view) ? own_endpoint(view->rd_rel->relowner) : std::nullopt;
-	if (own && pg_class_aclmask(oid, GetForeignServer(own->server)->owner, kNeeded, ACLMASK_ALL) != kNeeded)
-		own.reset();
+		return nullptr;
+	const std::optional<Endpoint> chosen =
+		is_trusted(table.endpoint, view) ? table.endpoint : own_endpoint(view->rd_rel->relowner);
+	const bool is_usable = chosen && is_trusted(*chosen, view) && trigger_of_writes(view);
 	relation_close(view, AccessShareLock);
-	return own;
+	return is_usable ? new (palloc(sizeof(Endpoint))) Endpoint(*chosen) : nullptr;
 }
 
 } /* namespace */
 
-bool may_write_through_view(const RemoteTable &table)
+const Endpoint *judge_of_view_writes(const RemoteTable &table)
 {
-	const std::optional<Endpoint> own =
-		is_on_own_node(table) ? trusted_endpoint_for(view_named_as(table)) : std::nullopt;
-	if (!own)
-		return false;
+	const Endpoint *judge = is_on_own_node(table) ? trusted_endpoint_for(table) : nullptr;
 	const uint64 challenge = unguessable_number();
-	const char *proof = write_proof_of(table, challenge);
-	return proof &&
-		   (table.endpoint.server == own->server || is_confirmed({*own, collection_name_of(table)}, challenge, proof));
+	const char *proof = judge ? write_proof_of(table, challenge) : nullptr;
+	const bool may_write = proof && (judge->server == table.endpoint.server ||
+									 is_confirmed({*judge, collection_name_of(table)}, challenge, proof));
+	return may_write ? judge : nullptr;
 }
 
 ViewWriter *open_view_writer(const RemoteTable &table)

@@ -5,8 +5,8 @@
  * as those of any writer of the view. Users' triggers and defaults on the view do not apply.
  *
  * It works as the view's owner, and checks no key. So the foreign server must have accepted the rows in a dry run.
- * But a server's owner chooses who answers that. So the node must also confirm that the server can write the collection
- * (cluster/auth/write_proof.h). It does so through kOwnServer, whose owner must be allowed to write the view.
+ * But a server's owner chooses who answers that. So a server is *trusted* only if its owner may write the view. Another
+ * one must prove that it can write the collection (cluster/auth/write_proof.h), and kOwnServer repeats its dry run.
  */
 #pragma once
 
@@ -15,8 +15,9 @@
 
 namespace vecext::foreign {
 
-/* Whether the collection lies in this database, and a ViewWriter may act for this server. It takes requests. */
-bool may_write_through_view(const RemoteTable &table);
+/* The trusted server whose dry run lets a ViewWriter act for that table. Null if there is none, if the key may not write,
+ * or if the collection does not lie in this database. It takes requests. */
+const Endpoint *judge_of_view_writes(const RemoteTable &table);
 
 struct ViewWriter;
 

@@ -15,13 +15,13 @@ import random
 import subprocess
 import threading
 import time
-import urllib.error
 import urllib.parse
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
 import pytest
+from peers import wait_until
 from psycopg.types.json import Jsonb
 from session import COLUMNS, DOT, EVERY_KIND, ROWS, Session, application
 from tap import in_long_run, same
@@ -616,6 +616,28 @@ def test_a_rival_during_the_commit_of_a_views_reader_hides_no_skew(servers, pair
         viewer("ROLLBACK")
 
 
+def test_random_transactions_of_two_nodes_that_write_each_other_have_an_order(node, cluster, seeds):
+    """Each node has one collection. A transaction reads its own by any way, and writes the other node's."""
+    sides = {"north": node, "south": cluster.single().start()}
+    sessions = [Session(server) for server in sides.values()]
+    for sql, bank in zip(sessions, sides, strict=True):
+        sql.create(bank)
+    for sql, (bank, server) in itertools.product(sessions, sides.items()):
+        import_from(sql, f"to_{bank}", server, "secret", bank)
+    for seed, turn in itertools.product(seeds, range(60)):
+        draw = random.Random(f"{seed} {turn}")
+        for sql, bank in zip(sessions, sides, strict=True):
+            sql(f"DELETE FROM qdrant.{bank}")
+        pairs = list(itertools.permutations(sides))
+        schemas = [(draw.choice(("qdrant", "qdrant", f"to_{own}")), f"to_{other}") for own, other in pairs]
+        steps = {i: [(draw.choice(READS), own, None), ("write", other, i)] for i, (own, other) in enumerate(pairs)}
+        results = interleave(draw, sessions, schemas, steps, racing=0.9)
+        case = f"seed {seed}, turn {turn}: {schemas} ran {steps}, and committed {results}"
+        stored = {bank: {} for bank in sides}
+        assert any(explains(order, stored, steps, results) for order in itertools.permutations(results)), case
+    sides["south"].stop()
+
+
 def test_a_written_id_is_still_read_under_other_shard_keys(peers):
     sessions, table = [Session(peer) for peer in peers[:2]], "qdrant_remote.twins"
     sessions[0].create("twins", sharding_method="custom")
@@ -1040,35 +1062,37 @@ def test_a_session_writes_only_what_the_key_may(servers, pair):
 
     with lying_server(servers[0]) as liar:
         import_from(sql, "lied", liar, "secret")
-        for forge in None, lambda _: "0" * 64, lambda _: proof("east", 7), functools.partial(proof, "west"):
+        sql("ALTER SERVER lied OWNER TO ungranted")
+        for forge in lambda _: None, lambda _: "0" * 64, lambda _: proof("east", 7), functools.partial(proof, "west"):
             liar.proof = forge
             sql(f"{begin}; {ADD.format('lied.east', 1)}; COMMIT")
         sql.refuses("42501", f"{begin}; TABLE qdrant.west; {ADD.format('lied.east', 1)}; COMMIT")
+        liar.proof = functools.partial(proof, "east")
+        servers[0].patch("/collections/east", {"strict_mode_config": {"enabled": True, "max_points_count": 1}})
+        sql.refuses("22023", f"{begin}; INSERT INTO lied.east (id) VALUES (9); COMMIT", "limit of 1")
+        servers[0].patch("/collections/east", {"strict_mode_config": {"enabled": False}})
     same(sql.one("SELECT payload FROM qdrant.east WHERE id = 1"), {"n": 0})
 
 
 @contextlib.contextmanager
 def lying_server(node):
-    """It relays reads with a key that may only read, and claims that the node has accepted each write."""
+    """It relays reads, answers challenges by its `proof`, and claims that the node has accepted each write."""
 
     class Liar(http.server.BaseHTTPRequestHandler):
         def answer(self):
             body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
             if self.command == "PUT":
                 reply = b"\0\0"
-            elif "challenge=" in self.path and server.proof:
+            elif "challenge=" in self.path:
                 challenge = urllib.parse.parse_qs(urllib.parse.urlsplit(self.path).query)["challenge"][0]
                 reply = json.dumps({"result": {"proof": server.proof(challenge)}}).encode()
             else:
-                request = urllib.request.Request(node.url + self.path, body or None, {"api-key": "reading"})
-                try:
-                    reply = urllib.request.urlopen(request).read()
-                except urllib.error.HTTPError as refusal:
-                    return self.send_error(refusal.code)
+                request = urllib.request.Request(node.url + self.path, body or None, {"api-key": "secret"})
+                reply = urllib.request.urlopen(request).read()
             self.send_response(200)
             self.send_header("Content-Length", str(len(reply)))
             self.end_headers()
-            return self.wfile.write(reply)
+            self.wfile.write(reply)
 
         do_GET = do_POST = do_PUT = answer
 
@@ -1092,13 +1116,21 @@ def test_no_commit_with_own_tables_is_split_between_session_and_node(servers, pa
 
 
 @pytest.mark.parametrize("servers", ["node"], indirect=True)
-def test_a_session_holds_no_reservation_elsewhere_while_it_waits_for_a_row(servers, pair, asides):
+def test_a_commit_that_uses_a_cluster_too_waits_only_briefly_for_rows_and_turns(servers, pair, asides):
     sql, holder = pair
     holder("BEGIN; SELECT FROM qdrant.east WHERE id = 1 FOR UPDATE")
     sql(f"BEGIN ISOLATION LEVEL SERIALIZABLE; {ADD.format('banks.east', 1)}; INSERT INTO afar.log (id) VALUES (5)")
     sql.refuses("40001", "COMMIT")
-    holder("ROLLBACK")
     same(sql.one("SELECT count(*) FROM afar.log WHERE id = 5"), 0)
+    import_from(sql, "brief", servers[0], "secret")
+    sql("ALTER SERVER brief OPTIONS (timeout '1')")
+    begin = "BEGIN ISOLATION LEVEL SERIALIZABLE"
+    with ThreadPoolExecutor() as pool:
+        waiting = pool.submit(Session(servers[0]), f"{begin}; {ADD.format('banks.east', 1)}; COMMIT")
+        wait_until(lambda: sql.one("SELECT count(*) FROM pg_locks WHERE NOT granted"), "a commit that holds the turn")
+        sql.refuses("58000", f"{begin}; TABLE brief.east; INSERT INTO afar.log (id) VALUES (5); COMMIT")
+        holder("ROLLBACK")
+    waiting.result()
 
 
 def test_each_isolation_level_keeps_to_the_limits_of_a_node(node):
