@@ -12,6 +12,8 @@
 #include "model/error.h"
 #include "postgres/connection.h"
 #include "postgres/disk_room.h"
+#include "postgres/server_processes.h"
+#include "vecext/pause_signal.h"
 
 namespace vecext::postgres {
 
@@ -200,6 +202,7 @@ void DiskGuard::look(const DiskSpace &disk)
 	has_plenty_ = disk.free >= kPlentyBytes && !is_full();
 	draw_on_reserve(disk);
 	cancel_growth(disk);
+	brake_wal(disk);
 	if (steady_clock::now() < next_tending_)
 		return;
 	next_tending_ = steady_clock::now() + 100ms;
@@ -222,6 +225,44 @@ void DiskGuard::cancel_growth(const DiskSpace &disk)
 	};
 	if (send(cancel))
 		most_free_ = disk.free;
+}
+
+/* It goes by growth, because a replication slot or an archive may keep the log long. */
+void DiskGuard::brake_wal(const DiskSpace &disk)
+{
+	const uint64_t wal = has_plenty_ ? UINT64_MAX : wal_.bytes();
+	least_wal_ = disk.free < disk.headroom() ? std::min(least_wal_, wal) : wal;
+	if (wal - least_wal_ < disk.headroom() / 8)
+		return;
+	checkpoint_while_paused();
+	least_wal_ = wal_.bytes();
+}
+
+/* See vecext/pause_signal.h. */
+void DiskGuard::checkpoint_while_paused()
+{
+	const auto sessions = [this] {
+		const pid_t server = server_->process();
+		return server > 0 ? children_of(server) : std::set<pid_t>();
+	};
+	std::set<pid_t> paused = sessions();
+	std::atomic<pid_t> own = 0;
+	const auto work = [&own](Connection &connection, Deadline deadline) {
+		own = connection.backend();
+		checkpoint(connection, deadline);
+	};
+	const std::future<void> done = begin_sending(work, 30s);
+	Time next_list = steady_clock::now();
+	do {
+		if (own != 0 && steady_clock::now() > next_list) {
+			paused = sessions();
+			paused.erase(own);
+			make_room();
+			next_list = steady_clock::now() + 5ms;
+		}
+		for (const pid_t process : paused)
+			kill(process, kPauseSignal);
+	} while (done.wait_for(kBetweenPauseSignals) != std::future_status::ready);
 }
 
 /* Another program that is filling the disk would take the space at once. So it gets time to fail,
@@ -277,20 +318,26 @@ void DiskGuard::run_retries(const DiskSpace &disk)
 	due.mapped()();
 }
 
-/* In another thread, since the server may be slow now. False while the last statement runs. */
-bool DiskGuard::send(std::function<void(Connection &, Deadline)> work)
+/* In another thread, since the server may be slow now. */
+std::future<void> DiskGuard::begin_sending(Work work, std::chrono::seconds timeout) const
 {
-	if (sending_.valid() && sending_.wait_for(0s) != std::future_status::ready)
-		return false;
-	sending_ = std::async(std::launch::async, [this, work = std::move(work)] {
+	return std::async(std::launch::async, [this, timeout, work = std::move(work)] {
 		try {
-			const Deadline deadline = steady_clock::now() + 2s;
+			const Deadline deadline = steady_clock::now() + timeout;
 			Connection connection(conninfo_, deadline);
 			work(connection, deadline);
 		} catch (const std::exception &error) {
 			spdlog::debug("the guard of the disk got no answer from PostgreSQL: {}", error.what());
 		}
 	});
+}
+
+/* False while the last statement runs. */
+bool DiskGuard::send(Work work)
+{
+	if (sending_.valid() && sending_.wait_for(0s) != std::future_status::ready)
+		return false;
+	sending_ = begin_sending(std::move(work), 2s);
 	return true;
 }
 

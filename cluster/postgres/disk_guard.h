@@ -5,7 +5,9 @@
  *  2. New data is refused, so that the headroom stays free (disk_room.h). A collection may still fill the room
  *     that its deleted points have left (reusable_space.h).
  *  3. Statements that still add data are cancelled. Their size was not known when they began.
- *  4. The reserve is given up (disk_reserve.h).
+ *  4. Sessions are slowed down while a checkpoint shortens a growing log. Even a deletion or a first read can log
+ *     a whole table, and PostgreSQL lets no writer wait for a checkpoint.
+ *  5. The reserve is given up (disk_reserve.h).
  *
  * On any disk, it has a long log removed when writes pause.
  */
@@ -37,7 +39,7 @@ public:
 	DiskGuard(const DiskGuard &) = delete;
 	DiskGuard &operator=(const DiskGuard &) = delete;
 
-	/* Starts the thread that takes steps 1, 3 and 4. It uses the server until stop(). */
+	/* Starts the thread that takes steps 1 and 3 to 5. It uses the server until stop(). */
 	void watch(EmbeddedServer &server, std::string conninfo);
 	void stop();
 
@@ -67,11 +69,15 @@ private:
 	void step();
 	void look(const DiskSpace &disk);
 	void cancel_growth(const DiskSpace &disk);
+	void brake_wal(const DiskSpace &disk);
+	void checkpoint_while_paused();
 	void draw_on_reserve(const DiskSpace &disk);
 	void refill_reserve(const DiskSpace &disk);
 	void tend_wal(const DiskSpace &disk);
 	void run_retries(const DiskSpace &disk);
-	bool send(std::function<void(Connection &, model::Deadline)> work);
+	using Work = std::function<void(Connection &, model::Deadline)>;
+	std::future<void> begin_sending(Work work, std::chrono::seconds timeout) const;
+	bool send(Work work);
 
 	const std::string storage_;
 	const WalFiles wal_;
@@ -93,6 +99,7 @@ private:
 	std::string conninfo_;
 	uint64_t most_free_ = 0; /* since the last cancellation */
 	uint64_t wal_when_empty_ = 0;
+	uint64_t least_wal_ = UINT64_MAX; /* since the headroom was last free, or the last braking */
 	WalTrimming trimming_;
 	Time empty_since_ = Time::max(), next_tending_{}, next_checkpoint_{};
 	Time next_refill_{}; /* Time::max() while there is no room for it */

@@ -3,8 +3,9 @@
  */
 #include "postgres/precedence.h"
 
-#include <fstream>
 #include <string>
+
+#include "postgres/server_processes.h"
 
 namespace vecext::postgres {
 
@@ -14,26 +15,6 @@ using Clock = std::chrono::steady_clock;
 
 constexpr auto kLook = std::chrono::milliseconds(100);
 constexpr auto kOver = std::chrono::milliseconds(500); /* nothing for so long: it has ended */
-
-/* Of a process with one thread. */
-std::set<pid_t> children_of(pid_t pid)
-{
-	const std::string number = std::to_string(pid);
-	std::ifstream file("/proc/" + number + "/task/" + number + "/children");
-	std::set<pid_t> children;
-	for (pid_t child; file >> child;)
-		children.insert(child);
-	return children;
-}
-
-/* Empty if the process has gone. Unlike an iterator, getline() does not throw when a read fails. */
-std::string title_of(pid_t pid)
-{
-	std::ifstream file("/proc/" + std::to_string(pid) + "/cmdline");
-	std::string title;
-	std::getline(file, title);
-	return title;
-}
 
 /* By the names that PostgreSQL gives its processes: those of sessions, which here come
  * over Unix sockets, say so, and one that has just begun has none yet. */

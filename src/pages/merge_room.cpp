@@ -18,6 +18,7 @@ extern "C" {
 #include "utils/rel.h"
 }
 
+#include "pg/pauses.h"
 #include "pg/settings.h"
 
 namespace vecext::pages {
@@ -39,16 +40,23 @@ uint64_t free_disk_bytes()
 	return is_known ? uint64_t{disk.f_bavail} * disk.f_frsize : UINT64_MAX;
 }
 
-/* In the larger of the table and its TOAST table. The free space map learns of deleted rows from VACUUM. */
-bool has_reusable_page(Relation table)
+/* By a sample of the larger of the table and its TOAST table. VACUUM tells the free space map of deleted rows, but
+ * writers find those pages only when it has ended. */
+uint64_t sampled_free_bytes(Relation table)
 {
+	constexpr uint64_t kSample = 256;
 	Relation toast =
 		OidIsValid(table->rd_rel->reltoastrelid) ? table_open(table->rd_rel->reltoastrelid, AccessShareLock) : nullptr;
 	Relation larger = toast && RelationGetNumberOfBlocks(toast) > RelationGetNumberOfBlocks(table) ? toast : table;
-	const bool has_page = GetPageWithFreeSpace(larger, BLCKSZ / 4) != InvalidBlockNumber;
+	const bool is_usable = GetPageWithFreeSpace(larger, BLCKSZ / 4) != InvalidBlockNumber;
+	const uint64_t blocks = is_usable ? RelationGetNumberOfBlocks(larger) : 0;
+	uint64_t sum = 0;
+	for (uint64_t i = 0; i < kSample && blocks > 0; i++)
+		if (const Size free = GetRecordedFreeSpace(larger, i * blocks / kSample); free >= BLCKSZ / 4)
+			sum += free;
 	if (toast)
 		table_close(toast, AccessShareLock);
-	return has_page;
+	return sum * blocks / kSample;
 }
 
 } /* namespace */
@@ -59,6 +67,8 @@ void define_merge_room()
 					   "Sets the disk space that merges leave free.",
 					   "With less on the disk of the data directory, rows stay pending. 0 turns this off.",
 					   &merge_min_free_space, 0, 0, INT_MAX, PGC_SUSET, GUC_UNIT_MB, nullptr, nullptr, nullptr);
+	if (process_shared_preload_libraries_in_progress && merge_min_free_space > 0)
+		pg::obey_pause_signal();
 }
 
 bool has_room_to_merge(uint64_t new_pages)
@@ -66,7 +76,7 @@ bool has_room_to_merge(uint64_t new_pages)
 	return free_disk_bytes() >= bytes_to_keep() + new_pages * BLCKSZ;
 }
 
-/* A row that takes the room of a deleted one needs the disk only for its WAL, which may have half of the kept space. */
+/* The room of deleted rows counts as free. But their vacuum needs half of the kept space on the disk itself. */
 VECEXT_FUNCTION(vecext_has_room)
 {
 	Relation table = table_open(PG_GETARG_OID(0), AccessShareLock);
@@ -75,8 +85,8 @@ VECEXT_FUNCTION(vecext_has_room)
 		aclcheck_error(access, OBJECT_TABLE, RelationGetRelationName(table));
 	const uint64_t free = free_disk_bytes();
 	const bool has_room =
-		free >= bytes_to_keep() ||
-		(free >= bytes_to_keep() / 2 && RELKIND_HAS_STORAGE(table->rd_rel->relkind) && has_reusable_page(table));
+		free >= bytes_to_keep() || (free >= bytes_to_keep() / 16 * 9 && RELKIND_HAS_STORAGE(table->rd_rel->relkind) &&
+									free + sampled_free_bytes(table) >= bytes_to_keep());
 	table_close(table, NoLock);
 	PG_RETURN_BOOL(has_room);
 }

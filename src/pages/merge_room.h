@@ -4,7 +4,8 @@
  * A merge can enlarge an index long after its rows were accepted. It can also wait, because
  * searches find pending rows. So it need not be the writer that fills a disk.
  *
- * The SQL function vecext_has_room() lets the triggers of a single node's views leave the same space free.
+ * The SQL function vecext_has_room() lets the triggers of a single node's views leave the same space free. A server
+ * that starts with the setting also obeys vecext/pause_signal.h.
  */
 #pragma once
 

@@ -4,6 +4,7 @@
 
 import contextlib
 import errno
+import itertools
 import os
 import random
 import re
@@ -190,7 +191,9 @@ def test_random_writes_through_a_view_stop_in_time_and_resume_after_deletions(cl
     script = "\n".join([*inserts(0, 10_000, 1000), *inserts(20_000, 40_000, 10)])
     psql = [f"{os.environ['STAGE_BIN']}/psql", "-Xq", node.conninfo]
     tried = subprocess.run(psql, input=script, capture_output=True, text=True, check=False)
-    assert set(re.findall("(?:ERROR|FATAL|PANIC): +(.*)", tried.stderr)) == {"the disk is almost full"}, tried.stderr[-500:]
+    assert set(re.findall("(?:ERROR|FATAL|PANIC): +(.*)", tried.stderr)) == {"the disk is almost full"}, tried.stderr[
+        -500:
+    ]
     newest = "SELECT id FROM qdrant.large ORDER BY id DESC LIMIT 100"
     node.psql(f"DELETE FROM qdrant.large WHERE id NOT IN ({newest}) AND id::text::int < 6000")
 
@@ -200,6 +203,32 @@ def test_random_writes_through_a_view_stop_in_time_and_resume_after_deletions(cl
 
     wait_until(is_written, "the room of deleted points")
     never_crashed(node)
+
+
+@pytest.mark.parametrize("turn", range(2))
+def test_random_first_reads_and_deletions_log_more_than_is_free(cluster, turn):
+    """Short vectors stay in their rows. Each step logs the pages of the whole table, at least for their hint bits."""
+    node, draw = on_disk(cluster.single(), 384).start(), random.Random(f"{os.environ.get('SEED', '1')} {turn}")
+    size, points = draw.choice((256, 384, 448)), "/collections/short/points"
+    node.put("/collections/short", {"vectors": {"size": size, "distance": "Dot"}, "hnsw_config": {"m": 0}})
+
+    def is_written(batch):
+        rows = f"SELECT generate_series({batch}000, {batch}999), array_fill(1, '{{{size}}}')::vector"
+        with contextlib.suppress(AssertionError):
+            return node.psql(f"INSERT INTO qdrant.short (id, vector) {rows}") is not None
+
+    batches = next(itertools.filterfalse(is_written, itertools.count()))
+    reads = (
+        lambda: tap.same(node.psql("SELECT count(*) FROM qdrant.short"), f"{batches}000"),
+        lambda: node.post(f"{points}/query", {"query": [1] * size}),
+    )
+    deletions = (
+        lambda: node.psql("DELETE FROM qdrant.short WHERE id::text::int % 2 = 0"),
+        lambda: node.post(f"{points}/delete?wait=true", {"filter": {}}),
+    )
+    for step in draw.choice(reads), deletions[turn]:
+        step()
+        never_crashed(node)
 
 
 def deletions_make_room(nodes, message, rounds):
