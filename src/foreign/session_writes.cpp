@@ -44,15 +44,17 @@ private:
 
 /* The node can write for a transaction that uses only the wrapper, as it does for another database. A node before
  * 0.5.0 has no other way. */
-void refuse_split_commit(const RemoteTable &table)
+void refuse_split_commit(const CommitRows &rows, const RemoteTable &table)
 {
-	if (uses_tables_serially() && deployment_of(table) != 0)
-		ereport(ERROR,
-				(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
-				 errmsg("cannot write collection \"%s\" within this SERIALIZABLE transaction", table.collection),
-				 errhint("The owner of server \"%s\" needs SELECT, INSERT, UPDATE and DELETE on the collection's view, "
-						 "and the view needs its trigger vecext_write.",
-						 kOwnServer)));
+	if (!uses_tables_serially() || deployment_of(table) == 0)
+		return;
+	get_rows_accepted(rows); /* a key that may not write gets the node's own error */
+	ereport(ERROR,
+			(errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
+			 errmsg("cannot write collection \"%s\" within this SERIALIZABLE transaction", table.collection),
+			 errhint("The owner of server \"%s\" needs SELECT, INSERT, UPDATE and DELETE on the collection's view, "
+					 "and the view needs its trigger vecext_write.",
+					 kOwnServer)));
 }
 
 } /* namespace */
@@ -65,21 +67,19 @@ SessionWrites::SessionWrites(const CommitRows &rows, std::span<const LockedPoint
 		if (target->number == target->collection_number && is_on_own_node(target->remote))
 			collections_ = bms_add_member(collections_, static_cast<int>(target->collection_number));
 	rows_ = rows.only(collections_);
-	get_rows_accepted(rows_);
 	const Endpoint *judge = nullptr;
 	for (const WriteTarget *target : all_write_targets()) {
 		if (!rows_.has(*target))
 			continue;
 		const Endpoint *trusted = judge_of_view_writes(target->remote);
 		if (trusted == nullptr) {
-			refuse_split_commit(target->remote);
+			refuse_split_commit(rows_, target->remote);
 			collections_ = nullptr;
 			return;
 		}
 		judge = trusted->server != target->remote.endpoint.server ? trusted : judge;
 	}
-	if (judge != nullptr)
-		get_rows_accepted(rows_, judge);
+	get_rows_accepted(rows_, judge);
 	is_used_ = true;
 	for (const WriteTarget *target : all_write_targets())
 		if (rows_.has(*target))

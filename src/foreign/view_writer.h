@@ -6,7 +6,7 @@
  *
  * It works as the view's owner, and checks no key. So the foreign server must have accepted the rows in a dry run.
  * But a server's owner chooses who answers that. So a server is *trusted* only if its owner may write the view. Another
- * one must prove that it can write the collection (cluster/auth/write_proof.h), and kOwnServer repeats its dry run.
+ * one must prove that it can write the collection (cluster/auth/write_proof.h), and kOwnServer answers its dry run.
  */
 #pragma once
 
