@@ -63,6 +63,13 @@ struct SearchCounters {
 	uint64_t pages;
 	uint64_t rows_looked_up;
 	uint64_t rows_refused; /* by `accept` */
+	uint64_t texts_scored;
+};
+
+/* Of a pass that finds some of the best texts. It skips those that have only frequent words, while it can. */
+struct PassForecast {
+	uint64_t texts_scored = 0;
+	double max_distance = std::numeric_limits<double>::infinity(); /* a search that ends there scores no more */
 };
 
 class Search {
@@ -79,6 +86,8 @@ public:
 	virtual void restrict_to(const Condition &condition) = 0;
 	/* How many postings one pass reads. */
 	virtual uint64_t postings() const = 0;
+	/* For so many wanted rows. Vectors get the defaults. */
+	virtual PassForecast forecast(uint64_t wanted) const = 0;
 	/* False if no document with elements can have a distance of NaN. */
 	virtual bool may_be_nan() const = 0;
 	/* Call it before next(). Calling it again rewinds the stream. */

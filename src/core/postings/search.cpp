@@ -54,6 +54,14 @@ public:
 
 	uint64_t postings() const override { return postings_; }
 
+	PassForecast forecast(uint64_t wanted) const override
+	{
+		if (texts_ == nullptr)
+			return {};
+		const double least = texts_->guess_least_score(batch_size(hits_for(wanted)));
+		return {texts_->most_candidates(least), least > 0 ? -least : PassForecast{}.max_distance};
+	}
+
 	bool may_be_nan() const override
 	{
 		return has_extreme_norm_ || std::any_of(queries_.begin(), queries_.end(), [](const SegmentQuery &query) {
@@ -86,6 +94,7 @@ public:
 	SearchCounters counters() const override
 	{
 		SearchCounters counters = counters_;
+		counters.texts_scored = texts_ != nullptr ? texts_->scored() : 0;
 		for (SegmentQuery &query : queries_)
 			counters.pages += query.source().pages_read();
 		return counters;
@@ -152,11 +161,13 @@ private:
 		return run_pass(queries_, plan_pass(), static_cast<uint16_t *>(scores_), marks_, batch_);
 	}
 
+	static double hits_for(uint64_t wanted) { return 1.5 * static_cast<double>(wanted) + 12; }
+
 	/* The first pass ignores the filter, so that only the best hits are looked up. If that batch
 	 * runs out, the filter may dislike good documents, and later passes apply it themselves. */
 	PassPlan plan_pass()
 	{
-		const double needed = 1.5 * static_cast<double>(options_.wanted) + 12;
+		const double needed = hits_for(options_.wanted);
 		const bool has_filter = options_.accept != nullptr;
 		const double hits = has_filter ? needed / std::min(1.0, std::max(1e-9, options_.accepted_share)) : needed;
 		if (taken_ == 0 &&

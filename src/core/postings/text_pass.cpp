@@ -110,6 +110,18 @@ double TextPass::guess_least_score(uint32_t hits) const
 	return guess / rounding_;
 }
 
+uint64_t TextPass::most_candidates(double least_score) const
+{
+	uint64_t all = 0;
+	for (size_t i = 0; i < queries_.size(); i++) {
+		uint64_t named = 0;
+		for (const Reading &term : lists_[i].terms)
+			named += term.reach >= least_score ? term.list.documents : 0;
+		all += std::min<uint64_t>(named, queries_[i].segment().documents);
+	}
+	return all;
+}
+
 bool TextPass::search_segment()
 {
 	const SegmentLists &lists = lists_[segment_];
@@ -133,6 +145,7 @@ bool TextPass::search_region(size_t heavy_terms)
 	if (!mark_candidates(terms.first(heavy_terms)))
 		return false;
 	list_candidates();
+	scored_ += candidates_.size();
 	if (!candidates_.empty() && !read_norms())
 		return false;
 	const uint32_t regions = regions_of(source().segment());

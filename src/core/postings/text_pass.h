@@ -24,6 +24,13 @@ public:
 	/* A first pass may guess a cutoff. Its batch can then be empty without being the last. */
 	bool run(const PassPlan &plan, bool is_first, Marks &marks, Batch &batch);
 
+	/* A score that about so many texts reach, or 0. */
+	double guess_least_score(uint32_t hits) const;
+	/* At most so many texts have a term that is heavy under this cutoff. */
+	uint64_t most_candidates(double least_score) const;
+	/* The candidates of all passes so far. */
+	uint64_t scored() const { return scored_; }
+
 	/* Tells whether the segment's bounds are the operator's results. */
 	bool has_exact_scores(uint32_t segment, bool &is_exact);
 
@@ -52,7 +59,6 @@ private:
 	};
 
 	bool find_readings(Arena arena, SegmentQuery &query, VectorView keys, List *found, SegmentLists &lists) const;
-	double guess_least_score(uint32_t hits) const;
 	bool search_segment();
 	bool search_region(size_t heavy_terms);
 	bool mark_candidates(std::span<Reading> heavy_terms);
@@ -83,7 +89,8 @@ private:
 	uint32_t segment_ = 0, region_ = 0;
 	ArenaVector<Scored> candidates_; /* the marked documents, in order */
 	ArenaVector<float> best_;        /* of one group, for each candidate */
-	uint64_t marked_ = 0;            /* there are no more marks than this */
+	uint64_t scored_ = 0;
+	uint64_t marked_ = 0; /* there are no more marks than this */
 	uint64_t marked_words_[kRegionWords / kWordBits];
 	uint16_t ranks_[kRegionWords]; /* valid only for words with a mark */
 };

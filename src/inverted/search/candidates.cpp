@@ -171,9 +171,11 @@ void CandidateStream::add_pending(const PendingRow &row)
 const Status &CandidateStream::read_document()
 {
 	postings::Candidate found = {};
-	const uint64 passes = search_->counters().passes;
+	const postings::SearchCounters before = search_->counters();
 	const bool has_next = search_->next(&found);
-	stats_.postings += (search_->counters().passes - passes) * search_->postings();
+	const postings::SearchCounters after = search_->counters();
+	stats_.postings += (after.passes - before.passes) * search_->postings();
+	stats_.codes += after.texts_scored - before.texts_scored;
 	if (!has_next) {
 		state_ = Document::kEnd;
 		return search_->status();

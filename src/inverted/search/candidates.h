@@ -52,6 +52,7 @@ public:
 	bool has_bounds() const { return has_bounds_; }
 	/* How many postings one pass reads. */
 	uint64 postings() const { return search_->postings(); }
+	postings::PassForecast forecast(double wanted) const { return search_->forecast(static_cast<uint64>(wanted)); }
 
 	/* Roughly the nanoseconds that measuring a row takes. */
 	double measuring_cost() const;

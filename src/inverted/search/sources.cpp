@@ -40,14 +40,16 @@ candidates::IndexCosts costs_of_max_sim(double entries, double k)
 
 } /* namespace */
 
-candidates::IndexCosts postings_costs(const CandidateStream &stream, double k)
+candidates::IndexCosts postings_costs(const CandidateStream &stream, double k, double passed)
 {
-	constexpr double kOfVector = 3, kOfText = 7, kEntry = 400;
+	constexpr double kOfVector = 3, kOfText = 0.1, kScoredText = 16, kEntry = 400;
 	const double posting = stream.has_texts() ? kOfText : kOfVector;
 	const auto postings = static_cast<double>(stream.postings());
-	candidates::IndexCosts costs = {.start = postings * posting, .entry = kEntry, .needed = k};
+	const auto texts = static_cast<double>(stream.forecast(passed).texts_scored);
+	candidates::IndexCosts costs = {.start = postings * posting + texts * kScoredText, .entry = kEntry, .needed = k};
 	costs.match = costs.distance = costs.per.distance = stream.measuring_cost();
 	costs.per.posting = posting;
+	costs.per.code = kScoredText;
 	if (stream.operand() != OverlapOperand::kOther)
 		costs.reach = postings;
 	return costs;

@@ -12,8 +12,8 @@
 
 namespace vecext::inverted {
 
-/* Each is for a search of `k` rows. */
-candidates::IndexCosts postings_costs(const CandidateStream &stream, double k);
+/* Each is for a search of `k` rows. The first pass over postings is to find `passed` rows. */
+candidates::IndexCosts postings_costs(const CandidateStream &stream, double k, double passed);
 
 /* The query is detoasted. `entries` are the rows of the index. */
 candidates::IndexCosts shortlist_costs(ValueKind kind, NullableDatum query, bool by_examples, double entries, double k,

@@ -3,6 +3,9 @@
  *
  * Rows come from the postings, or from measuring all that match (exact_search.h). Both give the order of a sort. So one
  * strategy can take over from another at any row: it starts from the nearest and skips those that were returned.
+ *
+ * A pass over postings cannot pause. But the best texts cost far less than all, and a filter often passes enough of them.
+ * So a *trial* walks only as far as is cheap, and the chooser decides again where it ends.
  */
 #include <algorithm>
 #include <cmath>
@@ -38,14 +41,44 @@ public:
 	void explain(ExplainState *es) const override;
 
 private:
+	double rows_to_pass(double sought) const;
+	void plan_trial(double sought);
 	bool is_spent(const candidates::Effort &effort) override;
 
 	FilteredSearch &search_;
 	inverted::CandidateStream *stream_ = nullptr; /* in the query's context */
 	bool began_steered_ = false;
 	uint32 batch_rows_ = 1;
-	double met_ = 0; /* rows of the stream, at most */
+	double met_ = 0;              /* rows of the stream, at most */
+	double passed_ = 0;           /* rows that the first pass is to find */
+	double trial_end_ = HUGE_VAL; /* a distance; infinite unless this walk is a trial */
 };
+
+double PostingsMethod::rows_to_pass(double sought) const
+{
+	const Chooser &chooser = search_.race->chooser;
+	const auto reach = stream_->operand() != inverted::OverlapOperand::kOther ? stream_->postings() : UINT64_MAX;
+	return std::min({sought / chooser.share(), static_cast<double>(reach), chooser.known().nodes});
+}
+
+/* The first trial hopes for a filter that likes the best texts. Each later one goes farther. */
+void PostingsMethod::plan_trial(double sought)
+{
+	constexpr uint64 kCheaper = 3;
+	const bool is_first = !search_.query.begun;
+	const auto texts_for = [&](double rows) { return stream_->forecast(rows).texts_scored; };
+	const double last_end = is_first ? -HUGE_VAL : trial_end_, expected = std::max(rows_to_pass(sought), sought);
+	passed_ = expected;
+	trial_end_ = HUGE_VAL;
+	if (search_.plan.filter == nullptr || !stream_->has_bounds() || last_end == HUGE_VAL || texts_for(expected) == 0)
+		return;
+	for (double rows = expected / 2; is_first && passed_ == expected && rows >= sought; rows /= 2)
+		passed_ = kCheaper * texts_for(rows) <= texts_for(expected) ? rows : expected;
+	while (stream_->forecast(passed_).max_distance <= last_end)
+		passed_ *= 2;
+	if (kCheaper * texts_for(passed_) <= texts_for(kMaxSought))
+		trial_end_ = stream_->forecast(passed_).max_distance;
+}
 
 WalkOffer PostingsMethod::prepare()
 {
@@ -58,7 +91,8 @@ WalkOffer PostingsMethod::prepare()
 	const FilterEstimates &estimates = query.estimates;
 	const double limit = estimates.read > 0 ? std::min(estimates.limit, estimates.read) : estimates.limit;
 	const double sought = (limit > 0 ? limit : kRowsWithoutLimit) + search_.returned.keys.size();
-	return {inverted::postings_costs(*stream_, sought), sought, !stream_->has_bounds(), true};
+	plan_trial(sought);
+	return {inverted::postings_costs(*stream_, sought, passed_), sought, !stream_->has_bounds(), true};
 }
 
 candidates::Stop PostingsMethod::walk()
@@ -83,13 +117,15 @@ candidates::Stop PostingsMethod::walk()
 		options.accepted_share = std::min(std::max(chooser.known().members, 1.0) / chooser.known().nodes, 1.0);
 	}
 	const double sought = chooser.situation().sought;
-	const double passed = std::min({sought / chooser.share(), chooser.situation().index.reach, chooser.known().nodes});
-	const double fetched = std::max(passed * options.accepted_share, sought);
+	const bool is_trial = trial_end_ < options.max_distance, has_bound = std::isfinite(options.max_distance);
+	const double fetched = std::max((is_trial ? passed_ : rows_to_pass(sought)) * options.accepted_share, sought);
 	options.wanted = static_cast<uint64>(std::min<double>(fetched, kMaxSought));
+	options.max_distance = std::min(options.max_distance, trial_end_);
+	trial_end_ = is_trial ? trial_end_ : HUGE_VAL;
 	stream_->start(options);
 	/* The stream gives NULL and NaN last. NaN is greater than all numbers, so it passes "similarity > bound". */
 	const bool needs_null = (query.spec.unindexed & candidates::kNullRows) != 0;
-	const bool needs_nan = std::isfinite(options.max_distance) ? query.spec.scale < 0 : query.spec.nan_first;
+	const bool needs_nan = has_bound ? query.spec.scale < 0 : query.spec.nan_first;
 	if (!query.is_null && ((needs_null && stream_->may_have_null()) || (needs_nan && stream_->may_have_nan())))
 		return candidates::Stop::kIncomplete;
 	search_.stats.searches++;
@@ -107,7 +143,7 @@ bool PostingsMethod::is_spent(const candidates::Effort &effort)
 	const Chooser &chooser = search_.race->chooser;
 	const Situation &situation = chooser.situation();
 	met_ += batch_rows_;
-	return !began_steered_ && search_.strategy == Strategy::kSteered &&
+	return !began_steered_ && std::isinf(trial_end_) && search_.strategy == Strategy::kSteered &&
 		   std::max(situation.sought / chooser.share(), met_) * situation.index.entry > situation.index.start;
 }
 
@@ -117,6 +153,10 @@ bool PostingsMethod::resume()
 	if (is_exact(search_.strategy))
 		return false;
 	const candidates::Stop stop = take_one_row(search_, search_.plan.filter != nullptr ? this : nullptr);
+	const auto is_beyond = [&](const FilteredRow &row) { return row.distance > trial_end_; };
+	if (std::isfinite(trial_end_) &&
+		(stop == candidates::Stop::kComplete || std::ranges::any_of(search_.batch.rows, is_beyond)))
+		return false;
 	search_.batch.complete = stop == candidates::Stop::kComplete;
 	return stop != candidates::Stop::kOverBudget;
 }
