@@ -62,6 +62,7 @@ struct Effort {
 	uint32 found = 0;           /* rows that passed */
 	uint64 rejected = 0;        /* rows that it has not given because they failed */
 	uint64 uncounted_nodes = 0; /* that it has not added to SearchStats yet */
+	bool is_ending = false;     /* it has all its candidates, and only measures them */
 };
 
 /* A caller can stop between any two batches. A source whose batch has no bounded cost asks this on the way. The

@@ -84,6 +84,10 @@ public:
 		while (status_.is_ok() && !kept_.empty() && kept_[0].lower < limit) {
 			std::ranges::pop_heap(kept_, has_greater_bound);
 			NearEntry &entry = kept_.back();
+			if (!test_->may_pass(entry.row)) { /* it may have learned that since the scan */
+				kept_.pop_back();
+				continue;
+			}
 			if (!entry.is_fine && !is_out_of_range(entry) && !is_known_dead(entry)) {
 				refine(entry);
 				std::ranges::push_heap(kept_, has_greater_bound);

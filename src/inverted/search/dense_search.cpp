@@ -81,6 +81,7 @@ public:
 	/* Both return false after a failure, or if the budget is spent. */
 	bool scan()
 	{
+		owner_->effort.is_ending = false;
 		if (!add_pending_rows())
 			return false;
 		for (const Segment &segment : meta_->segments.all()) {
@@ -98,6 +99,7 @@ public:
 	{
 		constexpr uint32 kMostAhead = candidates::Table::kMostValuesAhead;
 		ivf::FoundRow rows[kMostAhead];
+		owner_->effort.is_ending = true;
 		for (uint32 count = 1; count > 0;) {
 			const uint32 most = nearest_.is_known() || !reader_.waits_for_disk()
 									? 1

@@ -83,13 +83,16 @@ Path *search_without_rival(PlannerInfo *root, RelOptInfo *rel, const List *paths
 	return best != nullptr && can_stream && !has_other_access(root, rel, goal_of_path(best), paths) ? best : nullptr;
 }
 
-/* Other plans take a list to have ten keys. A search within a tight bound counts them, and can then do as those plans do. */
-void prefer_counted_lists(PlannerInfo *root, RelOptInfo *rel, Path *search, const List *searches)
+/* Other plans trust the estimate of the filter, and take a list to have ten keys. A search within a tight bound counts
+ * the matches, and can then do as those plans do. */
+void prefer_counted_matches(PlannerInfo *root, RelOptInfo *rel, Path *search, const List *searches)
 {
 	constexpr double kDiscount = 0.9;
 	const SearchGoal &goal = goal_of_path(search);
-	if (goal.ordered || !has_tight_bound(goal) || has_joins(root) || filter_of_path(search).lists == NIL ||
-		search->startup_cost >= disable_cost || rel->pathlist == NIL || has_other_access(root, rel, goal, searches))
+	const FilterPaths &filter = filter_of_path(search);
+	if (goal.ordered || !has_tight_bound(goal) || has_joins(root) ||
+		(filter.lists == NIL && filter.bitmap == nullptr) || search->startup_cost >= disable_cost ||
+		rel->pathlist == NIL || has_other_access(root, rel, goal, searches))
 		return;
 	search->total_cost =
 		std::min(search->total_cost, kDiscount * static_cast<Path *>(linitial(rel->pathlist))->total_cost);
@@ -187,7 +190,7 @@ void offer_searches(PlannerInfo *root, RelOptInfo *rel, const List *paths)
 	Path *search = search_without_rival(root, rel, paths);
 	ListCell *cell;
 	foreach (cell, paths)
-		prefer_counted_lists(root, rel, static_cast<Path *>(lfirst(cell)), paths);
+		prefer_counted_matches(root, rel, static_cast<Path *>(lfirst(cell)), paths);
 	foreach (cell, paths)
 		if (auto *path = static_cast<Path *>(lfirst(cell)); search == nullptr || path->pathkeys == NIL)
 			add_path(rel, path);

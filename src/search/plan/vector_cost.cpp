@@ -122,10 +122,14 @@ void cost_exact_order(PlannerInfo *root, Path *path, const BitmapHeapPath *bitma
 	path->total_cost = path->startup_cost + path->rows * cpu_tuple_cost;
 }
 
-/* PostgreSQL takes a join clause of a parameterized path to keep its default share. */
-double rows_of_path(const Path *path, const SearchGoal &goal)
+/* A lookup for each row in a range costs about as much as finding that row. A hash table can cost far more than both, so
+ * a tight bound counts as few rows. PostgreSQL takes a join clause of a parameterized path to keep its default share. */
+double rows_of_path(const Path *path, const SearchGoal &goal, const FilterPaths &filter)
 {
+	constexpr double kRowsToLookUp = 100;
 	const ParamPathInfo *outer = path->param_info;
+	if (outer == nullptr && !goal.ordered && has_tight_bound(goal) && filter.implied != NIL)
+		return std::min(path->parent->rows, kRowsToLookUp);
 	if (outer == nullptr)
 		return path->parent->rows;
 	const bool joins_by_range = list_member_ptr(outer->ppi_clauses, goal.condition);
@@ -152,7 +156,7 @@ void count_cost_of_range(PlannerInfo *root, const SearchGoal &goal)
 
 void cost_vector_path(PlannerInfo *root, Path *path, const SearchGoal &goal, const FilterPaths &filter)
 {
-	path->rows = rows_of_path(path, goal);
+	path->rows = rows_of_path(path, goal, filter);
 	if (goal.all_rows && !(goal.ranged && goal.may_miss))
 		cost_exact_order(root, path, filter.bitmap);
 	else

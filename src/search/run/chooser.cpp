@@ -66,10 +66,11 @@ double Chooser::rest_of_walk() const
 	constexpr double kMetPerNeeded = 2.5, kLeastRest = 0.5;
 	if (found_ >= situation_.index.needed)
 		return spent_ * std::max(kMetPerNeeded * situation_.index.needed / found_ - 1, kLeastRest);
+	const double spent = spent_ - unsteered_;
 	double total = expected_walk(listing_.has_value());
 	if (found_ >= kTellingHits)
-		total = std::min(total, spent_ * situation_.index.needed / found_);
-	return std::max(total - spent_, 2 * (spent_ - total));
+		total = std::min(total, spent * situation_.index.needed / found_);
+	return std::max(total - spent, 2 * (spent - total));
 }
 
 double Chooser::listing_cost() const
@@ -141,6 +142,8 @@ bool Chooser::list(double budget)
 	}
 	known_.matches = known_.members * std::min(passing, 1.0);
 	believe_sample();
+	if (listing_ && !before)
+		unsteered_ = spent_ * (1 - expected_walk(true) / expected_walk(false));
 	return listing_.has_value();
 }
 
@@ -190,7 +193,8 @@ void Chooser::believe_sample()
 	if (has_bitmap())
 		known_.members = std::max(known_.members, known_.matches);
 	if (sample_.hits >= kTellingHits)
-		known_.reach = std::max(known_.reach, std::min(sample_.hits / sample_.drawn * rows / share(), known_.nodes));
+		within_bound_ = sample_.hits / sample_.drawn * rows;
+	known_.reach = std::max(planned_reach_, std::min(within_bound_ / share(), known_.nodes));
 }
 
 /* Returns whether it drew rows. */
@@ -269,7 +273,7 @@ void Chooser::begin(const Situation &situation, double work)
 {
 	situation_ = situation;
 	work_before_ = work;
-	spent_ = found_ = 0;
+	spent_ = found_ = unsteered_ = 0;
 	next_turn_ = is_forced() ? HUGE_VAL : shortest_walk();
 	if (is_exact(strategy_) || situation.exact_only)
 		return give_up();

@@ -128,11 +128,14 @@ protected:
 class Chooser {
 public:
 	Chooser() = default;
-	Chooser(const FilterEstimates &estimates, Probes &probes) : known_(estimates), probes_(&probes) {}
+	Chooser(const FilterEstimates &estimates, Probes &probes)
+		: known_(estimates), probes_(&probes), planned_reach_(estimates.reach)
+	{
+	}
 
 	/* Chooses for a search from the nearest row. An exact strategy stays chosen. `work` counts since the query began. */
 	void begin(const Situation &situation, double work);
-	/* Gives the table its turn. `found` are the walk's matches. False if the walk must stop for strategy(). */
+	/* Gives the table its turn. `found` are the walk's matches, or infinite if it seeks no more. False if the walk must stop for strategy(). */
 	bool lets_walk(double work, double found);
 	/* The keys of the filter have become known, so earlier failures to list say nothing. `members` is a share of the
 	 * rows, and `listing` is as in FilterEstimates. */
@@ -173,17 +176,20 @@ private:
 
 	FilterEstimates known_ = {};
 	Probes *probes_ = nullptr;
+	double planned_reach_ = 0;
 	Situation situation_ = {};
 	Strategy strategy_ = Strategy::kGraph;
 
 	double work_before_ = 0; /* when the walk began */
 	double spent_ = 0, found_ = 0;
+	double unsteered_ = 0; /* of spent_, what an earlier bitmap would have saved */
 	double next_turn_ = 0; /* a value of spent_ */
 
 	std::optional<Listing> listing_;
 	double failed_budget_ = 0; /* the greatest that the bitmap has exceeded */
 	Sample sample_;
-	int draws_ = 0; /* for that sample */
+	int draws_ = 0;           /* for that sample */
+	double within_bound_ = 0; /* matches, by the last sample that had some */
 };
 
 } /* namespace vecext::search */

@@ -32,7 +32,8 @@ struct FetchedKeys {
 	MemoryContext memory;
 	bool is_shared = false;
 	double limit = 0; /* of the last fetch */
-	double lookups = 0, hits = 0;
+	double tests = 0, hits = 0;
+	double lookups = 0; /* the work of those tests */
 	Datum *keys = nullptr;
 	int count = 0;
 	Slot *slots = nullptr; /* null until all keys are fetched */
@@ -198,6 +199,15 @@ const Plan *KeyList::pending_plan() const
 	return source != nullptr && source->subplan->subLinkType == ARRAY_SUBLINK ? source->planstate->plan : nullptr;
 }
 
+/* If lookups find their keys more often than expected, the list is longer than planned, or its rows lie near the query.
+ * The geometric mean of both errs by the least factor. */
+double KeyList::surplus_of_hits() const
+{
+	constexpr double kByChance = 2;
+	const double expected = fetched_->tests * length() * key_share_;
+	return key_share_ > 0 ? std::sqrt(std::max(fetched_->hits / (expected + kByChance), 1.0)) : 1;
+}
+
 /* A subquery may read a whole table for few keys. */
 double KeyList::fetch_cost(double most) const
 {
@@ -209,7 +219,8 @@ double KeyList::fetch_cost(double most) const
 	const double run = plan->total_cost + uncounted_cost_ - plan->startup_cost;
 	const double hashed = IsA(plan, BitmapHeapScan) ? outerPlan(plan)->plan_rows : 0;
 	const double planned = plan->startup_cost + hashed * kCostOfHashedRow + run * std::min(most / plan->plan_rows, 1.0);
-	const double cost = std::max(std::min(most, 2 * length()) / kKeysPerLookup, planned / kCostOfLookup);
+	const double cost = std::max(std::min(most, 2 * length()) / kKeysPerLookup,
+								 planned / kCostOfLookup * (hashed > 0 ? surplus_of_hits() : 1));
 	return most < length() ? 2 * cost : cost; /* the next step reads those keys again */
 }
 
@@ -251,6 +262,7 @@ bool KeyList::look_up(ExprContext *context)
 	const double before = work_so_far();
 	const bool is_hit = ExecQual(lookup_, context);
 	fetched_->lookups += std::max(work_so_far() - before, 1.0);
+	fetched_->tests++;
 	fetched_->hits += is_hit;
 	return is_hit;
 }
@@ -258,10 +270,13 @@ bool KeyList::look_up(ExprContext *context)
 bool KeyList::matches(ExprContext *context)
 {
 	constexpr double kMostForesight = 3;
-	if (fetched_->slots == nullptr)
-		fetch_within(lookup_ != nullptr
-						 ? fetched_->lookups * std::clamp(returned_ / (fetched_->hits + 1), 1.0, kMostForesight)
-						 : HUGE_VAL);
+	constexpr double kTrialTests = 12, kTestsPerHit = 4;
+	if (fetched_->slots == nullptr) {
+		const bool has_failed_trial = fetched_->tests >= std::max(kTrialTests, kTestsPerHit * fetched_->hits);
+		const double earned = fetched_->lookups * std::clamp(returned_ / (fetched_->hits + 1), 1.0, kMostForesight);
+		fetch_within(lookup_ == nullptr ? HUGE_VAL
+										: std::max(earned, has_failed_trial ? std::exchange(expected_, 0) : 0));
+	}
 	if (fetched_->slots == nullptr)
 		return look_up(context);
 	if (fetched_->count == 0)
@@ -276,10 +291,13 @@ bool KeyList::matches(ExprContext *context)
 double KeyList::share(double key_share, const ExpectedRows &rows)
 {
 	returned_ = std::max(returned_, rows.returned);
-	if (fetched_->limit == 0 && lookup_ != nullptr)
-		fetch_within(std::min(rows.tested, rows.wanted / std::min(length() * key_share, 1.0)) / 2);
-	else if (fetched_->limit == 0)
+	key_share_ = key_share;
+	if (fetched_->limit == 0 && lookup_ != nullptr) {
+		expected_ = std::min(rows.tested, rows.wanted / std::min(length() * key_share, 1.0)) / 2;
+		fetch_within(rows.tests_singly && !lets_all_pass_ ? 0 : std::exchange(expected_, 0));
+	} else if (fetched_->limit == 0) {
 		fetch_within(rows.tested > 0 ? HUGE_VAL : 0);
+	}
 	return std::min(length() * key_share, 1.0);
 }
 

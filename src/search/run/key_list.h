@@ -8,9 +8,9 @@
  * parameter before it next runs, and has keys of its own from then on. So shared keys never become outdated.
  *
  * A search tests few rows if most rows pass, so a long list can cost more than the search. EXISTS has a second plan
- * that looks up one row's key. With such a lookup, the list is fetched as far as the expected lookups repay. More is
- * fetched whenever the lookups have cost as much, and sooner while few of them find their key. Without a lookup,
- * it is fetched once any row is expected or tested.
+ * that looks up one row's key. The nearest rows often have the keys, so a few lookups are tried first. If most miss, the
+ * list is fetched as far as the expected lookups repay. More is fetched whenever the lookups have cost as much, and
+ * sooner while few of them find their key. Without a lookup, it is fetched once any row is expected or tested.
  */
 #pragma once
 
@@ -22,9 +22,10 @@ struct FetchedKeys;
 
 /* By a search. */
 struct ExpectedRows {
-	double returned = 0; /* 0 when unknown */
-	double wanted = 0;   /* to pass, before it returns those */
-	double tested = 0;   /* at most */
+	double returned = 0;       /* 0 when unknown */
+	double wanted = 0;         /* to pass, before it returns those */
+	double tested = 0;         /* at most */
+	bool tests_singly = false; /* so it can use a list that comes after its first rows */
 };
 
 /* It lives in the executor's memory. */
@@ -53,6 +54,7 @@ private:
 	FetchedKeys *shared_keys() const;
 	bool has_keys_of(const KeyList &other) const;
 	const Plan *pending_plan() const;
+	double surplus_of_hits() const;
 	double work_so_far() const;
 	bool look_up(ExprContext *context);
 	void fetch_within(double lookups);
@@ -67,6 +69,8 @@ private:
 	Bitmapset *parameters_;
 	List *lookup_counts_ = NIL; /* the Instrumentation of each node in the lookup's plan */
 	double returned_ = 0;       /* see ExpectedRows */
+	double expected_ = 0;       /* lookups that the list may cost after a failed trial */
+	double key_share_ = 0;      /* as share() got it */
 	Cost uncounted_cost_ = 0;   /* of the subquery */
 	Oid type_, collation_;
 	bool lets_all_pass_; /* until it is fetched */

@@ -102,8 +102,8 @@ bool Race::is_spent(const candidates::Effort &effort)
 		chooser.learn_keys(table_costs(), size.members, size.work_per_member());
 	}
 	const double uncounted = static_cast<double>(effort.uncounted_nodes) * situation.index.per.node;
-	if (yields_before(uncounted) ||
-		!chooser.lets_walk(work(situation.index, situation.table.fetch) + uncounted, effort.found))
+	const double found = effort.is_ending ? HUGE_VAL : effort.found;
+	if (yields_before(uncounted) || !chooser.lets_walk(work(situation.index, situation.table.fetch) + uncounted, found))
 		return true;
 	if (chooser.strategy() == Strategy::kSteered && search_.strategy == Strategy::kLazy) {
 		set_strategy(search_, Strategy::kSteered);
