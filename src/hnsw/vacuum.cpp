@@ -642,9 +642,11 @@ pages::RowSample sample_rows(Relation index, std::span<ItemPointerData> room)
 	PageGraph graph;
 	graph.init(index, copy_handle(cached_handle(index, meta), CurrentMemoryContext), CurrentMemoryContext);
 	const BlockNumber blocks = RelationGetNumberOfBlocks(index);
+	pg_prng_state random;
+	pg_prng_seed(&random, meta.state.node_count);
 	size_t count = 0, tries = 0;
 	for (; count < room.size() && tries < kTriesPerRow * room.size(); tries++)
-		graph.visit(random_node(meta.format, blocks, &pg_global_prng_state), [&](ConstNodeRecord record) {
+		graph.visit(random_node(meta.format, blocks, &random), [&](ConstNodeRecord record) {
 			if (const NodeHeader &header = record.header(); header.level == 0 && header.row_count > 0)
 				room[count++] = tid_of(header.rows[header.row_count - 1]);
 		});

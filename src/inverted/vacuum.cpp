@@ -175,9 +175,11 @@ pages::RowSample sample_rows(Relation index, std::span<ItemPointerData> room)
 	if (!is_dense(meta.kind()) || stored == 0)
 		return {};
 	SegmentReader reader(index, meta);
+	pg_prng_state random;
+	pg_prng_seed(&random, meta.merged_rows);
 	size_t count = 0;
 	for (size_t tries = 0; tries < room.size(); tries++) {
-		uint64 place = pg_prng_uint64_range(&pg_global_prng_state, 0, stored - 1);
+		uint64 place = pg_prng_uint64_range(&random, 0, stored - 1);
 		const Segment *segment = meta.segments.entries;
 		for (; place >= segment->documents - segment->nulls; segment++)
 			place -= segment->documents - segment->nulls;

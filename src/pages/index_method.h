@@ -34,7 +34,8 @@ struct IndexMethod {
 	ambuild_function build; /* identifies its indexes, whatever the catalog calls the method */
 	/* One turn of the worker, which holds kWorkerLock. It does nothing unless a merge is due. */
 	workers::TurnEnd (*merge_in_background)(Relation index);
-	/* Draws merged rows that have a vector and that VACUUM has not removed. It may fill only a part of `room`. */
+	/* Draws merged rows that have a vector and that VACUUM has not removed. It may fill only a part of `room`. The
+	 * same index gives the same sample, so that repeated looks cannot call VACUUM by chance. */
 	RowSample (*sample_rows)(Relation index, std::span<ItemPointerData> room);
 	/* Both are null if all pages are placed. The first allocates in the current context. The second looks at a page
 	 * without a lock, so its answer is a hint. */

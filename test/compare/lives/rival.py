@@ -20,6 +20,7 @@ LIVED, NEW = "public", "anew"  # the schemas of the two tables
 LAST_WRITE = """SELECT max((page_header(get_raw_page('items_v', block))).lsn)
     FROM generate_series(0, pg_relation_size('items_v') / 8192 - 1) block"""
 READS = "SELECT pg_stat_get_blocks_fetched('items_v'::regclass)"
+VACUUMS = "SELECT pg_stat_get_autovacuum_count('items'::regclass)"
 
 
 @dataclass(frozen=True)
@@ -41,11 +42,18 @@ class Rival:
         if life.snapshot:
             yield from self.settle(queries)
             life.end_snapshot()
+        life.wait_for_rest()
+        vacuums = life.run(VACUUMS)
         yield from self.settle(queries)
         build_seconds = self.build()
-        yield from self.compare_searches("queries like the rows", queries)
-        if len(life.disturbed):
-            yield from self.compare_searches("queries near changed rows", near_disturbance(life, queries[:100]))
+        searches = list(self.compare_all_searches(queries))
+        life.wait_for_rest()
+        # A search that is the first to meet dead rows can call autovacuum. The workers were not idle then.
+        if life.run(VACUUMS) != vacuums:
+            print("# the searches have called autovacuum, and are compared again")
+            yield from self.settle(queries)
+            searches = list(self.compare_all_searches(queries))
+        yield from searches
         if not self.has_one_vector():
             yield self.compare_sizes()
         if life.insert_costs and life.is_live.sum() >= ROWS_OF_TIMED_BUILD:
@@ -113,6 +121,11 @@ class Rival:
         # A graph takes nearly all its distances from codes.
         computed = scan["Distances Computed"] + (scan.get("Codes Scored", 0) if life.method == "hnsw" else 0)
         return Searches(recalls, scan["Shared Hit Blocks"] + scan["Shared Read Blocks"], computed)
+
+    def compare_all_searches(self, queries: np.ndarray) -> Iterator[Figure]:
+        yield from self.compare_searches("queries like the rows", queries)
+        if len(self.life.disturbed):
+            yield from self.compare_searches("queries near changed rows", near_disturbance(self.life, queries[:100]))
 
     def compare_searches(self, name: str, queries: np.ndarray) -> Iterator[Figure]:
         life = self.life
