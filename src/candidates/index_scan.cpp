@@ -1,6 +1,8 @@
 /*
  * index_scan.cpp: see index_scan.h.
  */
+#include <algorithm>
+
 #include "candidates/index_scan.h"
 
 extern "C" {
@@ -9,6 +11,7 @@ extern "C" {
 #include "pgstat.h"
 }
 
+#include "pg/row_set.h"
 #include "pg/snapshot_age.h"
 
 namespace vecext::candidates {
@@ -67,6 +70,12 @@ pages::HeapValues *OrderedScan::values()
 		MemoryContextSwitchTo(caller);
 	}
 	return values_;
+}
+
+bool OrderedScan::may_pass(const ItemPointerData &tid) const
+{
+	return std::ranges::none_of(left_out,
+								[&](const ItemPointerData &row) { return pg::row_at(row) == pg::row_at(tid); });
 }
 
 Verdict OrderedScan::test(const ItemPointerData &tid, bool /*recheck*/)

@@ -24,11 +24,13 @@ public:
 	void rescan() { rescorer_ = {}; }
 	void end();
 
+	bool may_pass(const ItemPointerData &tid) const override;
 	Verdict test(const ItemPointerData &tid, bool recheck) override;
 	NullableDatum value_of(const ItemPointerData &tid) override;
 	void prefetch_values(std::span<const ItemPointerData> tids) override;
 
-	uint32 k = 0; /* rows that will be read; 0 if that is unknown */
+	uint32 k = 0;                              /* rows that will be read; 0 if that is unknown */
+	std::span<const ItemPointerData> left_out; /* rows that a measurement of recall treats as absent */
 	SearchStats stats = {};
 
 private:

@@ -218,6 +218,15 @@ SET inverted.effort = 1;
 SELECT cmp_ok(abs(inverted_recall('lists', 200, 1) - avg((distances(s) = exact(s))::int)), '<', 0.15::float8,
 	'inverted_recall tells what new queries get')
 FROM (SELECT format('SELECT v <-> %L d FROM hard ORDER BY d LIMIT 1', noise(-1, 64)) s FROM generate_series(1, 200)) fresh;
+DROP INDEX lists;
+
+-- By inner product, a few of these rows are the best for all. A search for one row misses them more often than one for two.
+DO 'BEGIN PERFORM setseed(0.8); END';
+CREATE TABLE aligned AS SELECT i AS id, (noise(-1, 64) + array_fill(3, '{64}')::vector)::vector(64) AS v FROM generate_series(1, 400) i;
+CREATE INDEX lists ON aligned USING inverted (v vector_ip_ops);
+SELECT ok(avg((distances(s) = exact(s))::int) - inverted_recall('lists', 400, 1) BETWEEN -0.003 AND 0.02,
+	'inverted_recall searches for as many rows as it was told')
+FROM (SELECT format('SELECT v <#> %L d FROM aligned ORDER BY d LIMIT 1', v) s FROM aligned) own;
 RESET inverted.effort;
 DROP INDEX lists;
 

@@ -168,9 +168,11 @@ void end_inverted_scan(IndexScanDesc scan)
 
 } /* namespace */
 
-void expect_rows(IndexScanDesc scan, uint32 rows)
+void expect_rows(IndexScanDesc scan, uint32 rows, std::span<const ItemPointerData> left_out)
 {
-	static_cast<InvertedScan *>(scan->opaque)->ordered.k = rows;
+	candidates::OrderedScan &ordered = static_cast<InvertedScan *>(scan->opaque)->ordered;
+	ordered.k = rows;
+	ordered.left_out = left_out;
 }
 
 void set_scan_callbacks(IndexAmRoutine *routine)

@@ -5,6 +5,8 @@
  */
 #pragma once
 
+#include <span>
+
 #include "pages/index_method.h"
 
 namespace vecext::inverted {
@@ -12,7 +14,7 @@ namespace vecext::inverted {
 /* Sets the functions for scans and their cost. */
 void set_scan_callbacks(IndexAmRoutine *routine);
 
-/* Tells a scan that has not begun how many rows will be read. */
-void expect_rows(IndexScanDesc scan, uint32 rows);
+/* Tells a scan that has not begun how many rows will be read, and which rows it must pass over. */
+void expect_rows(IndexScanDesc scan, uint32 rows, std::span<const ItemPointerData> left_out);
 
 } /* namespace vecext::inverted */
