@@ -95,7 +95,16 @@ SELECT step.id, v + s AS v, v + s + s AS q FROM crowd, step WHERE crowd.id = 2;
 SELECT keeps_recall('equal rows in front of near copies',
 	'TABLE crowd UNION ALL SELECT -id, v FROM halfway, generate_series(1, 10)', 'SELECT q FROM halfway', 'l2', 20, 0.95);
 
--- The buffers that all searches for the vectors of a query read.
+-- One theme has 600 long rows. Each other theme has one, and 25 short ones. Only their edges would lead to it.
+DO 'BEGIN PERFORM setseed(0.6); END';
+CREATE TABLE theme AS WITH shared AS (SELECT noise(1.4) AS v) SELECT t, v + noise(1) AS v FROM shared, generate_series(0, 60) t;
+SELECT keeps_recall('long rows that lie apart', $$SELECT row_number() OVER (), l2_normalize(v) * array_fill(length, '{128}')::vector FROM (
+	SELECT v + noise(0.3), 20 + 15 * random() FROM theme, generate_series(1, 600) WHERE t = 0
+	UNION ALL SELECT v, 29 FROM theme WHERE t > 0
+	UNION ALL SELECT v + noise(0.5), 1 FROM theme, generate_series(1, 25) WHERE t > 0) s (v, length)$$,
+	'SELECT v FROM theme WHERE t > 0', 'ip', 1, 0.97);
+
+-- The buffers that all searches for the vectors of a query read. Without an ef, they have the default effort.
 CREATE FUNCTION buffers(queries text, ef int, use_copy bool) RETURNS bigint LANGUAGE plpgsql SET hnsw.ef_search = 40 SET hnsw.use_copy = on AS $$
 DECLARE
 	plan json;

@@ -1,17 +1,24 @@
 /* connect.cpp: breadth-first walks over one level. */
 #include "core/hnsw/connect.h"
 
+#include <algorithm>
+#include <span>
 #include <vector>
 
 namespace vecext::hnsw {
 
 namespace {
 
-/* A walk that goes on from whatever is added. The queue is the order of visits. */
+constexpr uint32_t kCheckInterval = 4096;
+/* A node is much longer than another if its squared length is so many times as large. */
+constexpr float kMuchLonger = 2 * 2;
+
+/* A walk that goes on from whatever is added. The queue is the order of visits. With the squared lengths of the nodes,
+ * it takes no edge to a much longer one. */
 class Walk {
 public:
-	Walk(const GraphState &state, int level, uint32_t *queue)
-		: state_(state), level_(state.levels[level]), parents_(level_.count, kNoNode), queue_(queue)
+	Walk(const GraphState &state, int level, uint32_t *queue, std::span<const float> squares = {})
+		: state_(state), level_(state.levels[level]), parents_(level_.count, kNoNode), squares_(squares), queue_(queue)
 	{
 	}
 
@@ -32,10 +39,9 @@ public:
 								  level_.layout->ids_offset + level_.layout->slots * sizeof(uint32_t));
 			const uint32_t id = queue_[done_++];
 			const NodeRecord record = level_.record(id);
-			const uint32_t used = record.header().slots_used;
-			for (uint32_t j = 0; j < used; j++)
-				if (record.ids()[j] != kNoNode)
-					add(record.ids()[j], id);
+			for (const uint32_t end : std::span(record.ids(), record.header().slots_used))
+				if (end != kNoNode && (squares_.empty() || squares_[end] <= kMuchLonger * squares_[id]))
+					add(end, id);
 			if (done_ % kCheckInterval == 0 && interrupts.check())
 				return false;
 		}
@@ -47,10 +53,10 @@ public:
 	const uint32_t *parents() const { return parents_.data(); }
 
 private:
-	static constexpr uint32_t kCheckInterval = 4096;
 	const GraphState &state_;
 	const Level &level_;
 	std::vector<uint32_t> parents_;
+	std::span<const float> squares_;
 	uint32_t *queue_;
 	uint32_t size_ = 0, done_ = 0;
 };
@@ -96,6 +102,51 @@ bool connect_level(GraphState &state, Linker &linker, int level, uint32_t start,
 	return true;
 }
 
+/* Leads an edge to a node from where a search for it ends, unless that search meets it or finds only better ones. */
+void attach_if_missed(const GraphState &state, Linker &linker, uint32_t id, float square, uint32_t start,
+					  const Walk &walk)
+{
+	const ArenaVector<Candidate> &near = linker.search_near(0, id, start);
+	if (near[near.size() - 1].distance <= -square || std::ranges::count(near, id, &Candidate::id) > 0)
+		return;
+	for (const Candidate &candidate : near) {
+		const NodeRecord record = state.levels[0].record(candidate.id);
+		if (free_slot({record.bytes, record.layout}) >= 0 && linker.lead_edge(0, candidate.id, id, walk.parents()))
+			return;
+	}
+}
+
+/* A search by inner product soon leaves the short nodes behind. So their edges are no way to a much longer node. It
+ * fills only free slots. False when interrupts ended it. */
+bool connect_long_nodes(GraphState &state, Linker &linker, uint32_t entry, uint32_t *queue,
+						const Interrupts &interrupts)
+{
+	const uint32_t count = state.levels[0].count;
+	std::vector<float> squares(count);
+	for (uint32_t id = 0; id < count; id++) {
+		const Value value = state.value(0, id);
+		squares[id] = -state.distance(value, value);
+		if (id % kCheckInterval == 0 && interrupts.check())
+			return false;
+	}
+	if (std::ranges::max(squares) <= kMuchLonger * std::ranges::min(squares))
+		return true;
+	const uint32_t start = linker.search_near(0, entry, entry)[0].id;
+	Walk walk(state, 0, queue, squares);
+	walk.add(start, start);
+	for (uint32_t id = 0; id < count; id++) {
+		if (!walk.run(interrupts))
+			return false;
+		if (walk.seen(id))
+			continue;
+		attach_if_missed(state, linker, id, squares[id], start, walk);
+		walk.add(id, id);
+		if (interrupts.check())
+			return false;
+	}
+	return true;
+}
+
 } /* namespace */
 
 bool breadth_first_order(const GraphState &state, int level, const Interrupts &interrupts, uint32_t *order)
@@ -125,7 +176,10 @@ bool connect_all(GraphState &state, Linker &linker, const Interrupts &interrupts
 		if (!connect_level(state, linker, level, start, queue.data(), interrupts))
 			return false;
 	}
-	return true;
+	if (entry.level < 0 || state.options.metric != Metric::kInnerProduct ||
+		state.options.element == ElementType::kSparse)
+		return true;
+	return connect_long_nodes(state, linker, state.descend_to(0, entry.level, entry.id), queue.data(), interrupts);
 }
 
 } /* namespace vecext::hnsw */

@@ -6,6 +6,8 @@
  * are rare, but a search never returns them, so a build ends by giving each an
  * edge from a near node that can be reached. What such an edge replaces is never
  * an edge by which the walk went, so nothing gets lost in turn.
+ *
+ * By inner product, a node also needs a way that does not lead over much shorter nodes.
  */
 #pragma once
 
