@@ -136,6 +136,16 @@ REINDEX INDEX item_v;
 DO $$BEGIN PERFORM hnsw_prewarm('item_v'); END$$;
 SELECT cmp_ok(:after_inserts::numeric / buffers('SELECT v FROM chunk WHERE id = 1', 40, true), '<', 1.5, 'inserted equal rows cost a search little more than built ones');
 
+-- Each row has four near copies. They make a query look far, but its first walk has missed nothing.
+DO 'BEGIN PERFORM setseed(0.5); END';
+DROP TABLE item;
+CREATE TABLE item AS WITH topic AS (SELECT noise(1) AS v FROM generate_series(1, 4)),
+	original AS (SELECT v + noise(1) AS v FROM topic, generate_series(1, 150))
+SELECT row_number() OVER () AS id, (v + noise(0.1))::vector(128) AS v FROM original, generate_series(1, 5);
+CREATE TABLE ask AS SELECT v + noise(0.5) AS q FROM item WHERE id % 97 = 0;
+CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops);
+SELECT cmp_ok(buffers('TABLE ask', NULL, false)::numeric / buffers('TABLE ask', 40, false), '<', 2.5, 'a query beside near copies walks once');
+
 CREATE TABLE drift AS SELECT id, ARRAY(SELECT random() - 0.5 + id / 3000.0 FROM generate_series(1, 16))::vector(16) AS v
 FROM generate_series(1, 4000) id;
 CREATE INDEX drift_v ON drift USING hnsw (v vector_ip_ops) WITH (m = 4);

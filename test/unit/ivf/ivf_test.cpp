@@ -142,6 +142,23 @@ TEST(Ivf, FindsTheCopiesOfLongRows)
 	EXPECT_GE(recall_of(index, queries), 0.99);
 }
 
+/* Lists of their own would rank first for most queries, and use up their effort. */
+TEST(Ivf, IsNotMisledByCopiesOfShortRows)
+{
+	std::vector<Values> rows = draw_vectors(5000, 96, 400, 0.6F);
+	for (Values &row : rows)
+		std::ranges::transform(row, row.begin(), [](float value) { return value - 0.5F; });
+	const std::vector<Values> queries = take_queries(rows);
+	for (size_t i = 0; i < 50; i++) {
+		Values row = rows[i];
+		kernels().scale_f32(row.data(), 0.1F, row.data(), row.size());
+		rows.resize(rows.size() + 36, row);
+	}
+	DenseRows index(Metric::kL2, rows);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	EXPECT_GE(recall_of(index, queries), 0.92);
+}
+
 TEST(Ivf, DoesNotCountTheListsOfDeletedTopics)
 {
 	std::vector<Values> rows = draw_vectors(8000, 96, 16, 0.3F);
