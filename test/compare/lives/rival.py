@@ -103,6 +103,8 @@ class Rival:
             life.run("SELECT hnsw_prewarm('items_v')")
         life.run(self.statement())
         life.wait_for_rest()
+        if "on" in self.ways:
+            life.run("SELECT hnsw_prewarm('items_v')")  # the searches ask for a merge, which can drop the copy
         for way in self.ways if self.needs_curves() else ():
             with self.inside(LIVED, way), life.with_room():
                 life.run("SELECT hnsw_measure('items_v') FROM hnsw_recall_stats('items_v') WHERE stale")
