@@ -24,9 +24,6 @@ struct Scratch {
 /* How many of them a segment of so many rows takes at most. */
 uint64_t scratch_pages(uint64_t rows, uint32_t dimensions, uint32_t lists_per_row) noexcept;
 
-/* The share of a segment's rows that its lists are learned from, at most. */
-double learned_share(uint64_t rows) noexcept;
-
 struct BuildOptions {
 	uint32_t lists_per_row = 2; /* 1 or 2 */
 	/* Bytes. The full number of lists needs about 16 * sqrt(rows) * dimensions. Less than 8 MB counts as 8 MB. */

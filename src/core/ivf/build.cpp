@@ -388,11 +388,6 @@ uint64_t scratch_pages(uint64_t rows, uint32_t dimensions, uint32_t lists_per_ro
 		   pages(rows * lists_per_row, sizeof(EntryRecord) + code);
 }
 
-double learned_share(uint64_t rows) noexcept
-{
-	return static_cast<double>(Clusters::largest_sample(rows)) / static_cast<double>(std::max<uint64_t>(rows, 1));
-}
-
 Builder *Builder::create(Arena arena, Scratch scratch)
 {
 	return create_in<SpoolingBuilder>(arena, arena, scratch);

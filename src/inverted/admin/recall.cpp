@@ -2,16 +2,13 @@
  * recall.cpp: inverted_recall(index, sample, k, candidates): which share of the true nearest rows a
  * scan of the index finds. For sparse vectors that is always all of them. For dense vectors, `candidates` is the effort.
  */
-#include <algorithm>
 #include <cmath>
 
 #include "pages/recall.h"
 
 #include "inverted/access_method.h"
 #include "inverted/pages/options.h"
-#include "inverted/pages/pages.h"
 #include "inverted/search/scan.h"
-#include "vecext/ivf/build.h"
 
 namespace vecext::inverted {
 
@@ -25,24 +22,6 @@ class InvertedRecallRun final : public pages::RecallRun {
 		expect_rows(scan, k, queries()[query].left_out);
 	}
 };
-
-/* A row that the lists were learned from has drawn its neighbours into its own list. Leaving it out does not undo that.
- * src/core/ivf/README.md has the measurements behind the constant. */
-double recall_of_new_queries(Relation index, double recall_of_rows)
-{
-	constexpr double kFurtherOdds = 0.2;
-	const MetaPage meta = read_meta(index);
-	if (!is_dense(meta.kind()))
-		return recall_of_rows;
-	double all = 0, learned = 0;
-	for (const Segment &segment : meta.segments.all()) {
-		const uint32 rows = segment.documents - segment.nulls - segment.empties;
-		all += rows;
-		learned += rows * ivf::learned_share(rows);
-	}
-	const double misses = (1 - recall_of_rows) * (1 + kFurtherOdds * learned / std::max(all, 1.0));
-	return recall_of_rows / (recall_of_rows + misses);
-}
 
 } /* namespace */
 
@@ -75,7 +54,7 @@ VECEXT_FUNCTION(inverted_recall)
 	for (pages::RecallQuery &query : run.queries())
 		query.left_out = {&query.row, 1};
 	run.find_nearest();
-	const double recall = inverted::recall_of_new_queries(inspected.index, run.mean_recall());
+	const double recall = run.mean_recall();
 	run.end();
 	pages::close_inspected(inspected);
 	if (std::isnan(recall))
