@@ -116,8 +116,10 @@ CREATE INDEX notes_body ON notes USING inverted (body);
 CREATE INDEX ON notes (id);
 ANALYZE notes;
 RESET enable_seqscan;
+SET vecext.filter_strategy = lazy; -- the chooser would test a sample too
 SELECT shown('Rows Checked', search), shown('Distances Computed', search)
 FROM format($$SELECT id FROM notes WHERE id <> 0 ORDER BY body <#> to_textquery('note', 'notes_body') LIMIT 5$$) search;
+RESET vecext.filter_strategy;
 SELECT shown('Rows Checked', $$SELECT id FROM notes WHERE body @@ to_textquery('fox', 'notes_body') ORDER BY body <#> to_textquery('fox', 'notes_body') LIMIT 500$$);
 SELECT shown('Rows Checked', $$SELECT id FROM notes WHERE -(body <#> to_textquery('fox note', 'notes_body')) > 1$$);
 SELECT shown('Strategy', $$SELECT id FROM notes WHERE id % 2 = 0 ORDER BY body <#> to_textquery('note', 'notes_body') LIMIT 3$$);
