@@ -146,18 +146,6 @@ CREATE TABLE ask AS SELECT v + noise(0.5) AS q FROM item WHERE id % 97 = 0;
 CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops);
 SELECT cmp_ok(buffers('TABLE ask', NULL, false)::numeric / buffers('TABLE ask', 40, false), '<', 2.5, 'a query beside near copies walks once');
 
--- The rows of a former model lie nearer to each new row than the other new ones do.
-DROP TABLE item;
-CREATE TABLE item AS SELECT -i AS id, noise(0.5)::vector(128) AS v FROM generate_series(1, 1000) i;
-CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops) WITH (pending_limit = 100000);
-INSERT INTO item SELECT id, v + noise(5) FROM mixture WHERE id <= 2000;
-DO $$BEGIN PERFORM hnsw_merge('item_v'); END$$;
-DELETE FROM item WHERE id < 0;
-VACUUM item;
-SELECT hnsw_recall('item_v', 400, 10, 20) AS repaired \gset
-REINDEX INDEX item_v;
-SELECT cmp_ok(:repaired - hnsw_recall('item_v', 400, 10, 20), '>', -0.01::float8, 'VACUUM links the rows around a tight group anew');
-
 CREATE TABLE drift AS SELECT id, ARRAY(SELECT random() - 0.5 + id / 3000.0 FROM generate_series(1, 16))::vector(16) AS v
 FROM generate_series(1, 4000) id;
 CREATE INDEX drift_v ON drift USING hnsw (v vector_ip_ops) WITH (m = 4);

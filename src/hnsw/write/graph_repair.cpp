@@ -159,7 +159,7 @@ bool leads_only_to_twins(NeighbourSearch &search, uint32 id)
  * linked one after the other as a build does it; the first ones meet few that are
  * near and get the long edges that later ones do not find. A twin needs only its head, or else
  * becomes the head. */
-void add_found(Repair &repair, uint32 limit)
+void add_found(Repair &repair)
 {
 	const uint32 start = repair.remainder.starts[repair.level];
 	if (start == kNoNode)
@@ -174,7 +174,7 @@ void add_found(Repair &repair, uint32 limit)
 		return node.id != repair.id && repair.search().has_same_value(node);
 	});
 	if (head == found + met || leads_only_to_twins(repair.search(), head->id))
-		add_unshielded(repair, found, met, limit);
+		add_unshielded(repair, found, met, repair.search().neighbours_at_first(repair.level));
 	else if (!repair.has(head->id))
 		repair.neighbours[repair.count++] = *head;
 }
@@ -271,10 +271,8 @@ Remainder::Heir find_heir(NeighbourSearch &search, uint32 deleted)
 				const Value value = {bytes, neighbour.norm};
 				const float distance = search.distance()(node.value, value);
 				const bool is_twin = distance == own && search.distance()(value, value) == own;
-				if (neighbour.state != NodeState::kLive)
-					heir.nearest_deleted = std::min(heir.nearest_deleted, distance);
 				if (neighbour.state == NodeState::kLive && (is_twin || (i == 0 && distance < heir.distance)))
-					heir = {deleted, id, distance, is_twin, heir.nearest_deleted};
+					heir = {deleted, id, distance, is_twin};
 				else if (is_twin && twin_count < kMostTwins)
 					twins[twin_count++] = id;
 			});
@@ -335,37 +333,6 @@ void add_heirs(Repair &repair)
 			continue;
 		repair.count += !touches_neighbourhood(repair, heir.id);
 	}
-}
-
-/* ---- tight groups ---- */
-
-/* Whether a lost node belongs to a large and tight group that is gone, as the rows of a former model can be. Such a
- * group fills the beam of each insertion around it. So the record has met few near nodes, and many of its edges lead
- * far. */
-bool is_in_lost_group(const Repair &repair, uint32 lost)
-{
-	constexpr uint32 kLargeGroup = 32;
-	constexpr float kMuchNearer = 4;
-	NeighbourSearch &search = repair.search();
-	const Remainder::Heir heir = heir_of(search, repair.remainder, lost);
-	FoundNode first = {};
-	NodeHeader header = {};
-	if (repair.handle().metric() == Metric::kInnerProduct || !(heir.nearest_deleted * kMuchNearer < heir.distance) ||
-		!search.load_node(lost, &first, &header))
-		return false;
-	const float radius = search.distance_to(first.value) / kMuchNearer;
-	uint32 group[kLargeGroup] = {lost}, size = 1;
-	for (uint32 i = 0; i < size && size < kLargeGroup; i++) {
-		uint32 ids[LayerSearch::kMaxSlots];
-		for (const uint32 id : std::span(ids, search.copy_ids(group[i], ids)))
-			if (id != kNoNode && size < kLargeGroup && repair.remainder.deleted->contains(id) &&
-				std::count(group, group + size, id) == 0)
-				search.visit_exact(id, [&](const NodeHeader &other, const void *value) {
-					if (search.distance()(first.value, {value, other.norm}) < radius)
-						group[size++] = id;
-				});
-	}
-	return size == kLargeGroup;
 }
 
 /* ---- twins ---- */
@@ -429,24 +396,19 @@ void repair_record(EdgeWriter &writer, Remainder &remainder, uint32 id, const ui
 	if (repair.lost_count == 0)
 		return;
 	NeighbourSearch &search = writer.search();
-	const auto is_worn = [&] {
+	const auto needs_search = [&] {
 		return repair.lost_count > repair.kept_count || are_all_twins(search, {repair.neighbours, repair.kept_count});
 	};
-	const bool was_outlier = std::ranges::any_of(std::span(repair.lost, repair.lost_count),
-												 [&](uint32 lost) { return is_in_lost_group(repair, lost); });
 	if (search.is_rough() &&
-		(was_outlier || is_worn() || search.is_too_rough(search.value(), {repair.neighbours, repair.count}))) {
+		(needs_search() || search.is_too_rough(search.value(), {repair.neighbours, repair.count}))) {
 		if (!search.begin_at(id, &header))
 			return;
 		load_kept(repair);
 	}
-	const bool worn = is_worn();
-	const uint32 usual = search.neighbours_at_first(repair.level);
-	if (was_outlier)
-		add_found(repair, Min(repair.kept_count + usual, repair.handle().format.slots[class_of_level(repair.level)]));
-	else if (worn)
-		add_found(repair, usual);
-	if (!worn || repair.count == 0) {
+	const bool searches = needs_search();
+	if (searches)
+		add_found(repair);
+	if (!searches || repair.count == 0) {
 		add_from_around(repair);
 		add_heirs(repair);
 	}

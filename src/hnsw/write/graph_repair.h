@@ -7,8 +7,6 @@
  */
 #pragma once
 
-#include <cmath>
-
 #include "hnsw/write/edge_writer.h"
 #include "hnsw/pages/id_set.h"
 
@@ -24,7 +22,6 @@ struct Remainder {
 		uint32 of, id;
 		float distance; /* between them */
 		bool is_twin;
-		float nearest_deleted = HUGE_VALF; /* the least distance to a deleted node that it leads to */
 	};
 	static constexpr uint32 kHeirs = 1 << 16;
 	Heir *heirs; /* kHeirs of them, each in the place that its `of` gives */
