@@ -111,6 +111,8 @@ void attach_if_missed(const GraphState &state, Linker &linker, uint32_t id, floa
 		return;
 	for (const Candidate &candidate : near) {
 		const NodeRecord record = state.levels[0].record(candidate.id);
+		if (std::count(record.ids(), record.ids() + record.header().slots_used, id) > 0)
+			return;
 		if (free_slot({record.bytes, record.layout}) >= 0 && linker.lead_edge(0, candidate.id, id, walk.parents()))
 			return;
 	}
