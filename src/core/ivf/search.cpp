@@ -126,7 +126,8 @@ public:
 
 private:
 	struct Leader {
-		float upper;
+		float upper;    /* see rank_of() */
+		float margin;   /* beyond the range, the width of its bounds */
 		uint32_t lists; /* that its segment had scanned when it was found */
 		uint8_t segment;
 
@@ -143,7 +144,8 @@ private:
 	 * because a leader without an error lies right on it. */
 	float reach() const
 	{
-		return options_.measured_limit < HUGE_VALF ? std::max(limit(), options_.measured_limit) : limit();
+		const float own = limit() + (leaders_.empty() ? 0 : leaders_[0].margin);
+		return options_.measured_limit < HUGE_VALF ? std::max(own, options_.measured_limit) : own;
 	}
 
 	/* The segment where a code is most likely to be a leader. Null if few enough are likely to be missing. Leaders
@@ -177,14 +179,23 @@ private:
 		return leaders_.size() < depth_ || all_missing * options_.effort > static_cast<double>(depth_) ? best : nullptr;
 	}
 
+	bool is_likely_beyond(const NearEntry &entry) const { return entry.estimate(deviations_) > options_.max_distance; }
+
+	/* Entries beyond the range lead by their estimates. By their upper bounds, those of the first lists would stay, since
+	 * they have the least errors. The scan would then end as if the later lists had no rows at the bound. */
+	float rank_of(const NearEntry &entry) const
+	{
+		return is_likely_beyond(entry) ? entry.estimate(deviations_) : entry.upper;
+	}
+
 	bool keep_fresh_entries()
 	{
 		const auto others =
-			std::ranges::partition(fresh_, [&](const NearEntry &entry) { return entry.upper < limit(); });
-		const auto is_worse = [](const NearEntry &a, const NearEntry &b) { return a.upper > b.upper; };
+			std::ranges::partition(fresh_, [&](const NearEntry &entry) { return rank_of(entry) < limit(); });
+		const auto is_worse = [&](const NearEntry &a, const NearEntry &b) { return rank_of(a) > rank_of(b); };
 		NearEntry *heap_end = others.begin();
 		std::make_heap(fresh_.begin(), heap_end, is_worse);
-		for (; heap_end != fresh_.begin() && fresh_[0].upper < limit() && status_.is_ok(); heap_end--) {
+		for (; heap_end != fresh_.begin() && rank_of(fresh_[0]) < limit() && status_.is_ok(); heap_end--) {
 			std::pop_heap(fresh_.begin(), heap_end, is_worse);
 			if (try_as_leader(heap_end[-1]))
 				kept_.push_back(heap_end[-1]);
@@ -212,11 +223,11 @@ private:
 	{
 		if (is_known_dead(entry))
 			return false;
-		const bool is_at_bound = entry.lower <= options_.max_distance && entry.upper > options_.max_distance;
-		const bool needs_code = options_.care == Care::kCodes || (options_.tests_are_dear && is_at_bound);
-		if (needs_code && !entry.is_fine && (!refine(entry) || !(entry.upper < limit())))
+		const bool needs_code =
+			options_.care == Care::kCodes || (options_.tests_are_dear && entry.upper > options_.max_distance);
+		if (needs_code && !entry.is_fine && !is_likely_beyond(entry) && (!refine(entry) || !(rank_of(entry) < limit())))
 			return status_.is_ok();
-		if (FoundRow found = {}; options_.care != Care::kNone && !(entry.lower > options_.max_distance)) {
+		if (FoundRow found = {}; options_.care != Care::kNone && !is_likely_beyond(entry)) {
 			if (!find_live_row(entry, found) || !test_->may_pass(found.row) || !test_->passes(found.row, found.place))
 				return false;
 			entry.has_passed = true;
@@ -226,7 +237,8 @@ private:
 			leaders_.pop_back();
 		}
 		const uint32_t lists = entry.segment != kPendingSegment ? segments_[entry.segment]->lists_scanned() : 0;
-		leaders_.push_back({entry.upper, lists, entry.segment});
+		leaders_.push_back(
+			{rank_of(entry), is_likely_beyond(entry) ? entry.upper - entry.lower : 0, lists, entry.segment});
 		std::push_heap(leaders_.begin(), leaders_.end());
 		return true;
 	}

@@ -206,12 +206,11 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 				return segment_.source.corrupt("an entry has no document");
 			if (estimate.distance + estimate.error < bounds.limit && !count_lead(document, leads))
 				return false;
-			const bool may_pass = test.may_pass(row);
-			if (!may_pass && !(estimate.distance > bounds.max_distance))
+			if (!(estimate.distance > bounds.max_distance) && !test.may_pass(row))
 				continue;
 			NearEntry entry = {0, 0, row, document, place_, false, false};
 			entry.set_estimate({bounded(estimate.distance), bounded(estimate.error, 1e37F)}, bounds.deviations);
-			if ((may_pass || entry.is_beyond(bounds.max_distance)) && !is_met(document))
+			if (!is_met(document))
 				near.push_back(entry);
 		}
 		return true;

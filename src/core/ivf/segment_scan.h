@@ -20,6 +20,8 @@ struct NearEntry {
 		upper = estimate.distance + estimate.error;
 	}
 
+	float estimate(float deviations) const { return upper - (upper - lower) / (deviations + 1); }
+
 	/* The margin is wider than for the order, because a search for duplicates has all its rows right at the bound. */
 	bool is_beyond(float max_distance) const { return lower - (upper - lower) > max_distance; }
 };
@@ -27,7 +29,7 @@ struct NearEntry {
 struct ScanBounds {
 	float limit; /* entries whose lower bound is not below it are dropped */
 	float deviations;
-	float max_distance; /* entries beyond it are kept without a test, so that they can end the scan */
+	float max_distance; /* entries whose estimate is beyond it can end the scan, whether they may pass or not */
 };
 
 /* Functions that return false have left the reason in the status. */

@@ -41,6 +41,7 @@ public:
 	std::function<bool(uint32_t)> filter = [](uint32_t) { return true; };
 	SearchCounters counters = {};
 	bool has_bitmap = false;     /* the quick test applies the filter too */
+	int step_of_bitmap = -1;     /* after which a scan gets it */
 	bool seeks_farthest = false; /* by kL2; distances are then negated */
 
 	/* The centre comes from the first of these rows. */
@@ -125,8 +126,8 @@ public:
 			Search *search = Search::create(store.arena(), options, *this, counters);
 			for (const postings::Segment &segment : segments)
 				search->add_segment(store, segment, &query);
-			while (search->scan_lists()) {
-			}
+			for (int step = 0; search->scan_lists(); step++)
+				has_bitmap |= step == step_of_bitmap;
 			found.clear();
 			float limit = HUGE_VALF;
 			for (FoundRow row = {}; search->next(limit, row);) {

@@ -50,6 +50,31 @@ TEST(Ivf, ReachesItsRecallByEachMetric)
 	}
 }
 
+TEST(Ivf, FindsTheFewMatchesInARangeWheneverItsBitmapComes)
+{
+	std::vector<Values> rows = draw_vectors(20000, 96, 200, 1);
+	const std::vector<Values> queries = take_queries(rows);
+	DenseRows index(Metric::kCosine, rows);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	index.filter = [](uint32_t row) { return row % 100 == 0; };
+	for (const int step : {-1, 2, 5, 10, 20}) {
+		double hits = 0, matches = 0;
+		for (const Values &query : queries) {
+			std::vector<double> all, found;
+			for (uint32_t row = 0; row < rows.size(); row += 100)
+				all.push_back(index.distance(query, row));
+			std::ranges::nth_element(all, all.begin() + 3);
+			const auto bound = static_cast<float>(2 * all[3]); /* the square of the chord */
+			index.has_bitmap = false;
+			index.step_of_bitmap = step;
+			ASSERT_TRUE(index.search(query, {.wanted = 40, .care = Care::kRows, .max_distance = bound}, found).is_ok());
+			hits += static_cast<double>(std::ranges::count_if(found, [&](double d) { return d < all[3]; }));
+			matches += 3;
+		}
+		EXPECT_GE(hits / matches, 0.99) << "the bitmap comes after step " << step;
+	}
+}
+
 /* The lengths are log-normal, and span a factor of a thousand. */
 TEST(Ivf, ReachesItsRecallOnRowsOfVeryUnequalLengths)
 {
