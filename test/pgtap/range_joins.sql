@@ -73,7 +73,7 @@ BEGIN
 	RETURN NEXT cmp_ok(work(format(replace(pairs, '< 2', '< 0.1'), 'b.id BETWEEN a.id + 1 AND a.id + 20'), 'Rows Checked'), '<=', 200,
 		method || ' reads a window by its B-tree');
 	RETURN NEXT cmp_ok(work(format(replace(pairs, '< 2', '< 0.1'), 'b.id BETWEEN a.id AND a.id + 14000'), 'Actual Rows', 'spot_pkey'),
-		'<=', 4200, method || ' lists little of a wide window');
+		'<=', 2800, method || ' lists little of a wide window');
 	-- Lists measure all rows of so tight a cluster, even for the first one.
 	RETURN QUERY SELECT cmp_ok(work(format(probe, 'a.id <> b.id'), 'Rows Matched'), '<', 800, 'a graph ends an EXISTS early')
 	WHERE method = 'hnsw';

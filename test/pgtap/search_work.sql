@@ -54,6 +54,9 @@ FROM unnest(ARRAY['day = 500', 'folder = ANY (ARRAY(SELECT generate_series(1, 30
 SELECT is(rows_read($$SELECT id FROM page WHERE day = 7 AND id < 5000 AND body @@ to_textquery('all', 'words') ORDER BY v <-> q() LIMIT 5$$, 'words'),
 	0.0, 'a common word is tested on the few other matches');
 
+SELECT cmp_ok(rows_checked('SELECT id FROM page WHERE day = 500 AND v <-> q() < 0.2 ORDER BY id + 0 LIMIT 10'), '<', 500,
+	'a tight bound is searched, although the statistics promise few matches');
+
 CREATE SEQUENCE calls;
 CREATE FUNCTION is_dear(id int) RETURNS boolean STABLE LANGUAGE plpgsql AS 'BEGIN RETURN nextval(''calls'') > 0; END';
 SELECT rows_checked('SELECT p.id FROM page p JOIN (SELECT * FROM folder WHERE id BETWEEN 1 AND 9) f ON f.id = p.shelf

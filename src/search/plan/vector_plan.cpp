@@ -191,6 +191,10 @@ SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &g
 	const auto is_distance = [&](Node *node) {
 		return IsA(node, OpExpr) && castNode(OpExpr, node)->opno == goal.form.ordering;
 	};
+	bool has_generic_subquery = false;
+	ListCell *cell = nullptr;
+	foreach (cell, root->glob->subroots)
+		has_generic_subquery |= has_parameter(lfirst_node(PlannerInfo, cell)->parse->jointree, PARAM_EXTERN);
 	return {
 		.ordered = goal.ordered,
 		.nulls_first = goal.ordered && goal.nulls_first,
@@ -204,7 +208,7 @@ SearchSpec spec_of(PlannerInfo *root, const RelOptInfo *rel, const SearchGoal &g
 		.may_miss = goal.may_miss,
 		.exact = goal.exact,
 		.sorted_above = places_late_rows(root),
-		.knows_values = goal.outer == nullptr && knows_values(filter),
+		.knows_values = goal.outer == nullptr && knows_values(filter) && !has_generic_subquery,
 		.has_floor = has_node(extract_actual_clauses(filter, false), is_distance),
 		.function = get_opcode(goal.form.ordering),
 	};

@@ -87,7 +87,7 @@ double Chooser::listing_budget() const
 }
 
 /* Until they are listed, members are taken to lie anywhere in the table. What the indexes answer is tested again only
- * after the other conditions, if at all. */
+ * after the other conditions, unless one was left out. */
 double Chooser::measuring_cost() const
 {
 	const TableCosts &table = situation_.table;
@@ -96,8 +96,8 @@ double Chooser::measuring_cost() const
 	if (!has_bitmap())
 		return table.scan(known_) + known_.rows * table.test + distances;
 	const double pages = listing_ ? listing_->pages : -known_.pages * std::expm1(-members / known_.pages);
-	const double spared =
-		TableCosts::kOperator * known_.answered * std::max(1 - known_.matches / std::max(members, 1.0), 0.0);
+	const double answered = listing_ && listing_->may_shrink ? 0 : known_.answered;
+	const double spared = TableCosts::kOperator * answered * std::max(1 - known_.matches / std::max(members, 1.0), 0.0);
 	const double row = TableCosts::kRow + (listing_ && !listing_->has_whole_filter ? table.test - spared : 0);
 	const double in_order = pages * table.page + members * row + distances;
 	if ((listing_ && listing_->is_lossy) || std::isinf(index.bound))

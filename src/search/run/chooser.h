@@ -135,7 +135,8 @@ public:
 
 	/* Chooses for a search from the nearest row. An exact strategy stays chosen. `work` counts since the query began. */
 	void begin(const Situation &situation, double work);
-	/* Gives the table its turn. `found` are the walk's matches, or infinite if it seeks no more. False if the walk must stop for strategy(). */
+	/* Gives the table its turn. `found` are the walk's matches, or infinite if it seeks no more. False if the walk
+	 * must stop for strategy(). */
 	bool lets_walk(double work, double found);
 	/* The keys of the filter have become known, so earlier failures to list say nothing. `members` is a share of the
 	 * rows, and `listing` is as in FilterEstimates. */

@@ -293,8 +293,10 @@ double KeyList::share(double key_share, const ExpectedRows &rows)
 	returned_ = std::max(returned_, rows.returned);
 	key_share_ = key_share;
 	if (fetched_->limit == 0 && lookup_ != nullptr) {
-		expected_ = std::min(rows.tested, rows.wanted / std::min(length() * key_share, 1.0)) / 2;
-		fetch_within(rows.tests_singly && !lets_all_pass_ ? 0 : std::exchange(expected_, 0));
+		const double expected = std::min(rows.tested, rows.wanted / std::min(length() * key_share, 1.0)) / 2;
+		const bool waits = rows.tries_lookups && !lets_all_pass_;
+		expected_ = waits ? expected : expected_;
+		fetch_within(waits ? 0 : expected);
 	} else if (fetched_->limit == 0) {
 		fetch_within(rows.tested > 0 ? HUGE_VAL : 0);
 	}

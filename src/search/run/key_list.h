@@ -8,9 +8,10 @@
  * parameter before it next runs, and has keys of its own from then on. So shared keys never become outdated.
  *
  * A search tests few rows if most rows pass, so a long list can cost more than the search. EXISTS has a second plan
- * that looks up one row's key. The nearest rows often have the keys, so a few lookups are tried first. If most miss, the
- * list is fetched as far as the expected lookups repay. More is fetched whenever the lookups have cost as much, and
- * sooner while few of them find their key. Without a lookup, it is fetched once any row is expected or tested.
+ * that looks up one row's key. With such a lookup, the list is fetched as far as the expected lookups repay. More is
+ * fetched whenever the lookups have cost as much, and sooner while few of them find their key. Without a lookup,
+ * it is fetched once any row is expected or tested. A generic plan only guesses the list's length, so it first tries a
+ * few lookups, and goes on with them while they often succeed.
  */
 #pragma once
 
@@ -22,10 +23,10 @@ struct FetchedKeys;
 
 /* By a search. */
 struct ExpectedRows {
-	double returned = 0;       /* 0 when unknown */
-	double wanted = 0;         /* to pass, before it returns those */
-	double tested = 0;         /* at most */
-	bool tests_singly = false; /* so it can use a list that comes after its first rows */
+	double returned = 0;        /* 0 when unknown */
+	double wanted = 0;          /* to pass, before it returns those */
+	double tested = 0;          /* at most */
+	bool tries_lookups = false; /* before it trusts the expected length of the list */
 };
 
 /* It lives in the executor's memory. */

@@ -74,7 +74,7 @@ void PostingsMethod::plan_trial(double sought)
 		return;
 	for (double rows = expected / 2; is_first && passed_ == expected && rows >= sought; rows /= 2)
 		passed_ = kCheaper * texts_for(rows) <= texts_for(expected) ? rows : expected;
-	while (stream_->forecast(passed_).max_distance <= last_end)
+	while (passed_ < kMaxSought && stream_->forecast(passed_).max_distance <= last_end)
 		passed_ *= 2;
 	if (kCheaper * texts_for(passed_) <= texts_for(kMaxSought))
 		trial_end_ = stream_->forecast(passed_).max_distance;

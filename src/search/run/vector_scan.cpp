@@ -254,7 +254,8 @@ void take_lists(VectorScanState *state)
 	/* A bound may leave no row to test, and no sample tells. So its lookups must earn the list. */
 	const double tested =
 		state->search.query.spec.ranged ? 0 : std::min(most_tested, std::max(estimates.reach, lookups));
-	const double share = lists.share({estimates.limit, lookups > 0 ? lookups : estimates.reach, tested, lookups == 0});
+	const bool tries_lookups = !state->search.query.spec.knows_values && lookups <= estimates.limit;
+	const double share = lists.share({estimates.limit, lookups > 0 ? lookups : estimates.reach, tested, tries_lookups});
 	estimates.matches = std::max(state->plan.matches_without_lists * share, 1.0);
 	PlanBitmap &bitmap = state->search.bitmap;
 	list_free(std::exchange(bitmap.plans, NIL));
