@@ -66,7 +66,8 @@ std::map<std::string, std::string> settings_by_memory(const ServerSettings &sett
 			{"effective_cache_size", megabytes(std::max<uint64_t>(memory_mb / 4 * 3, 128))}};
 }
 
-/* A small log must be recycled as fast as it is written, so its checkpoints are not spread out.
+/* A small log must be recycled as fast as it is written, so its checkpoints are not spread out. The first read of a
+ * table logs its pages, and parallel workers would do that too fast for the guard of the disk.
  * A large one is not recycled, because PostgreSQL never removes a segment that it keeps for the future. */
 std::map<std::string, std::string> settings_by_disk(const ServerSettings &settings, const DiskSpace &disk)
 {
@@ -76,7 +77,8 @@ std::map<std::string, std::string> settings_by_disk(const ServerSettings &settin
 	if (settings.max_wal_mb <= kSmallWalMegabytes)
 		all.insert({{"min_wal_size", megabytes(std::min(settings.max_wal_mb, kUsualMinWalMegabytes))},
 					{"checkpoint_completion_target", "0"},
-					{"checkpoint_warning", "0"}});
+					{"checkpoint_warning", "0"},
+					{"max_parallel_workers_per_gather", "0"}});
 	else
 		all["wal_recycle"] = "off";
 	return all;

@@ -22,10 +22,10 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
-constexpr std::chrono::milliseconds kShortestDiskPause{5}, kLongestDiskPause{1000};
+constexpr std::chrono::milliseconds kShortestDiskPause{2}, kLongestDiskPause{1000};
 constexpr std::chrono::seconds kRefillDelay{3};
 constexpr uint64_t kPlentyBytes = uint64_t{8} << 30;
-constexpr uint64_t kFastestBytesPerMillisecond = 2 << 20;
+constexpr uint64_t kFastestBytesPerMillisecond = 8 << 20;
 constexpr uint64_t kCopiesOfData = 3; /* the table, an index and the log */
 
 /* Index builds, loads of snapshots, and the backends that the pool has named. */

@@ -1,8 +1,8 @@
 /*
  * pause_signal.h: how vecextd slows down the sessions of its embedded server, so that a checkpoint can overtake them.
  *
- * A process that gets the signal sleeps for a moment, unless it holds a lightweight lock. So the sender
- * repeats the signal for as long as the pause is to last. SIGSTOP would mostly stop a writer of WAL inside such a lock.
+ * A process that gets the signal sleeps for a moment, unless that is likely to hold up a checkpoint. So the sender
+ * repeats the signal for as long as the pause is to last. SIGSTOP would mostly stop a writer of WAL at such a point.
  * PostgreSQL does not use this signal, and a process without the extension's handler ignores it.
  */
 #pragma once

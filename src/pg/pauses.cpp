@@ -11,6 +11,7 @@
 
 extern "C" {
 #include "miscadmin.h"
+#include "storage/proc.h"
 }
 
 namespace vecext::pg {
@@ -24,12 +25,19 @@ std::chrono::nanoseconds used_cpu_time()
 	return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
 }
 
-/* Each lightweight lock holds off interrupts. A terminal sends the same signal when its window changes. */
+/* Each lightweight lock holds off interrupts. One is allowed, because a scan nearly always holds a page's lock. That is
+ * mostly a shared one, which a checkpoint can have too. */
+bool would_hold_up_checkpoint()
+{
+	return MyProc == nullptr || MyBackendType == B_CHECKPOINTER || CritSectionCount > 0 || InterruptHoldoffCount > 1 ||
+		   MyProc->delayChkptFlags != 0;
+}
+
+/* A terminal sends the same signal when its window changes. */
 void pause_if_safe(int, siginfo_t *sender, void *)
 {
 	static std::chrono::nanoseconds next_pause;
-	if (sender->si_code != SI_USER || MyBackendType == B_CHECKPOINTER || InterruptHoldoffCount > 0 ||
-		CritSectionCount > 0 || used_cpu_time() < next_pause)
+	if (sender->si_code != SI_USER || would_hold_up_checkpoint() || used_cpu_time() < next_pause)
 		return;
 	const int saved = errno;
 	const timespec time = {0, std::chrono::nanoseconds(kPauseTime).count()};
