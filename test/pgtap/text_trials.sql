@@ -28,7 +28,8 @@ FROM (SELECT format('to_textquery(%L, ''ranking'')', format('w1 %s w%s', words(1
 -- Rows that tie may come in any order, so it compares the distances, and counts the distinct rows.
 CREATE FUNCTION trials_of(strategy text, rows text, page text, OUT is_right boolean, OUT searches int) LANGUAGE plpgsql AS $$
 DECLARE
-	summary text := 'SELECT (array_agg(d), count(DISTINCT id))::text FROM (SELECT * FROM (%s %s) r ORDER BY d %s) s';
+	summary text := 'SELECT (ds, (SELECT count(DISTINCT id) FROM unnest(ids) id))::text
+		FROM (SELECT array_agg(d) AS ds, array_agg(id) AS ids FROM (SELECT * FROM (%s %s) r ORDER BY d %s) s) a';
 	found text;
 	sorted text;
 	plan jsonb;

@@ -72,8 +72,9 @@ void PostingsMethod::plan_trial(double sought)
 	trial_end_ = HUGE_VAL;
 	if (search_.plan.filter == nullptr || !stream_->has_bounds() || last_end == HUGE_VAL || texts_for(expected) == 0)
 		return;
-	for (double rows = expected / 2; is_first && passed_ == expected && rows >= sought; rows /= 2)
-		passed_ = kCheaper * texts_for(rows) <= texts_for(expected) ? rows : expected;
+	for (int halvings = 1; is_first && passed_ == expected && std::ldexp(expected, -halvings) >= sought; halvings++)
+		if (const double rows = std::ldexp(expected, -halvings); kCheaper * texts_for(rows) <= texts_for(expected))
+			passed_ = rows;
 	while (passed_ < kMaxSought && stream_->forecast(passed_).max_distance <= last_end)
 		passed_ *= 2;
 	if (kCheaper * texts_for(passed_) <= texts_for(kMaxSought))
