@@ -628,8 +628,6 @@ IndexBulkDeleteResult *hnsw_vacuum_cleanup(IndexVacuumInfo *info, IndexBulkDelet
 	end_phases();
 	stats->num_pages = RelationGetNumberOfBlocks(index);
 	IndexFreeSpaceMapVacuum(index);
-	const double removed_share = stats->tuples_removed / std::max(stats->tuples_removed + stats->num_index_tuples, 1.0);
-	pages::log_free_pages(index, static_cast<uint64>(removed_share * stats->num_pages));
 	measure_after_vacuum(index);
 	return stats;
 }

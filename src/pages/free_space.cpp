@@ -4,9 +4,7 @@
 #include "pages/free_space.h"
 
 extern "C" {
-#include "access/xloginsert.h"
 #include "storage/freespace.h"
-#include "storage/smgr.h"
 }
 
 namespace vecext::pages {
@@ -27,25 +25,6 @@ void record_free_page(Relation index, BlockNumber block)
 	RecordPageWithFreeSpace(index, block, BLCKSZ - 1);
 	/* Searches of the map begin at its root, which else only VACUUM updates. */
 	FreeSpaceMapVacuumRange(index, block, block + 1);
-}
-
-/* A page of the map may be torn, so it is read as PostgreSQL reads it. */
-void log_free_pages(Relation index, uint64 freed)
-{
-	constexpr uint64 kFewestFreed = 64, kBlocksPerFreed = 8;
-	if (freed < kFewestFreed || freed * kBlocksPerFreed < RelationGetNumberOfBlocks(index) ||
-		!RelationNeedsWAL(index) || !smgrexists(RelationGetSmgr(index), FSM_FORKNUM))
-		return;
-	for (BlockNumber block = 0, end = RelationGetNumberOfBlocksInFork(index, FSM_FORKNUM); block < end; block++) {
-		CHECK_FOR_INTERRUPTS();
-		const Buffer buffer = ReadBufferExtended(index, FSM_FORKNUM, block, RBM_ZERO_ON_ERROR, nullptr);
-		LockBuffer(buffer, BUFFER_LOCK_EXCLUSIVE);
-		START_CRIT_SECTION();
-		MarkBufferDirty(buffer);
-		log_newpage_buffer(buffer, false);
-		END_CRIT_SECTION();
-		UnlockReleaseBuffer(buffer);
-	}
 }
 
 /* TOAST keeps a table's rows below a quarter of a page. Our indexes have larger ones. */

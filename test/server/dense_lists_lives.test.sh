@@ -139,13 +139,6 @@ for first in 0 2000 2500 4500 5000; do
 	done
 	at_most "$(stats index_bytes)" $((built * 47 / 20)) "a merge after $first replaced rows: the file stays within 2.35 times"
 done
-# VACUUM leaves half of the file free, and the next model needs that room.
-model_table "$(rows_of 1 8000)"
-must -c "$(change_to 2)" -c "VACUUM items" "SELECT pg_switch_wal()" # VACUUM does not wait for its WAL
-free=$(stats free_pages)
-server_crash main
-server_start main fsync=off autovacuum=on autovacuum_naptime=1d
-at_least "$(stats free_pages)" $((free * 9 / 10)) "a crash does not forget the free pages"
 
 # So many rows are dead that a sample may or may not call autovacuum. That would raise the count of dead rows.
 model_table "$(rows_of 1 5000) UNION ALL SELECT generate_series(-20000, -1), NULL"

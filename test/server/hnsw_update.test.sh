@@ -130,18 +130,6 @@ is "$(sqlstate "SELECT hnsw_merge('items')")" 42809 "only an hnsw index is merge
 is "$(sqlstate "SELECT hnsw_merge('items_pkey')")" 42809 "nor a btree"
 is "$(sqlstate "SELECT hnsw_merge(0)")" 42P01 "nor nothing"
 
-# ---- a crash after VACUUM ----
-
-replace_all() { sql -c "UPDATE items SET seed = seed + 9000, v = new_value(seed + 9000)" -c "SELECT hnsw_merge('items_v')" "VACUUM items" >/dev/null; }
-hnsw_table 2000 "pending_limit = 100000"
-replace_all
-size=$(sql "SELECT pg_relation_size('items_v')")
-sql "SELECT pg_switch_wal()" >/dev/null # VACUUM does not wait for its WAL
-server_crash update
-server_start update "${settings[@]}"
-replace_all
-at_most "$(sql "SELECT pg_relation_size('items_v')")" $((size * 11 / 10)) "a crash does not forget the free pages"
-
 # ---- logical decoding ----
 
 hnsw_table 10 "pending_limit = 20"

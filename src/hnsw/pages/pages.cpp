@@ -142,7 +142,7 @@ void note_unindexed(Relation index, uint32 kind)
  * free space map serves both searches. */
 Buffer new_buffer(Relation index)
 {
-	for (int tries = 0; tries < pages::kMostMappedPages; tries++) {
+	for (;;) {
 		const BlockNumber block = mapped_page(index, MaxHeapTupleSize);
 		if (block == InvalidBlockNumber)
 			break;

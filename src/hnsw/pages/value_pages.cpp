@@ -51,7 +51,7 @@ Attempt lock_with_room(Relation index, BlockNumber block, Size needed, ValuePlac
 /* From the free space map; false when it has none, or one that is busy. */
 bool lock_mapped_place(Relation index, Size needed, ValuePlace *place)
 {
-	for (int tries = 0; tries < pages::kMostMappedPages; tries++) {
+	for (;;) {
 		const BlockNumber block = mapped_page(index, needed);
 		if (block == InvalidBlockNumber)
 			return false;
@@ -59,7 +59,6 @@ bool lock_mapped_place(Relation index, Size needed, ValuePlace *place)
 		if (attempt != Attempt::kNoRoom)
 			return attempt == Attempt::kLocked;
 	}
-	return false;
 }
 
 /* The page that took the last value is tried before the free space map: that

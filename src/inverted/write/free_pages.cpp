@@ -39,7 +39,7 @@ bool is_unused_page(Page page, const MetaPage &meta)
 Buffer lock_unused_page(Relation index, const MetaPage &meta)
 {
 	constexpr int kMostBusyPages = 4;
-	for (int busy = 0, tries = 0; busy < kMostBusyPages && tries < pages::kMostMappedPages; tries++) {
+	for (int busy = 0; busy < kMostBusyPages;) {
 		CHECK_FOR_INTERRUPTS();
 		const BlockNumber block = pages::mapped_page(index, BLCKSZ / 2);
 		if (block == InvalidBlockNumber)
@@ -111,7 +111,6 @@ void free_retired_pages(Relation index)
 		if (block < before.blocks)
 			pages::record_free_page(index, block);
 	}
-	pages::log_free_pages(index, blocks.size());
 	pfree(blocks.begin());
 }
 
