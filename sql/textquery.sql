@@ -116,7 +116,10 @@ CREATE INDEX notes_body ON notes USING inverted (body);
 CREATE INDEX ON notes (id);
 ANALYZE notes;
 RESET enable_seqscan;
-SET vecext.filter_strategy = lazy; -- the chooser would test a sample too
+-- The chooser tests a sample of 12 rows too.
+SELECT shown('Rows Checked', search), shown('Distances Computed', search)
+FROM format($$SELECT id FROM notes WHERE id <> 0 ORDER BY body <#> to_textquery('note', 'notes_body') LIMIT 5$$) search;
+SET vecext.filter_strategy = lazy;
 SELECT shown('Rows Checked', search), shown('Distances Computed', search)
 FROM format($$SELECT id FROM notes WHERE id <> 0 ORDER BY body <#> to_textquery('note', 'notes_body') LIMIT 5$$) search;
 RESET vecext.filter_strategy;
