@@ -14,8 +14,8 @@ namespace vecext::foreign {
 /* It lives in the current memory context, and has nothing to destroy. */
 class SessionWrites {
 public:
-	/* Asks the node whether it accepts the rows. Raises 42501 if the node would have
-	 * to write for a transaction that uses this database's tables. */
+	/* Asks the node whether it accepts the rows. Raises 42501 if the node would have to write for a transaction that
+	 * uses this database's tables. */
 	SessionWrites(const CommitRows &rows, std::span<const LockedPoint> locks);
 
 	/* If so, reservations.h must hold nothing at the node. */
