@@ -66,8 +66,7 @@ std::map<std::string, std::string> settings_by_memory(const ServerSettings &sett
 			{"effective_cache_size", megabytes(std::max<uint64_t>(memory_mb / 4 * 3, 128))}};
 }
 
-/* A small log must be recycled as fast as it is written, so its checkpoints are not spread out. The first read of a
- * table logs its pages, and parallel workers would do that too fast for the guard of the disk.
+/* A small log must be recycled as fast as it is written, so its checkpoints are not spread out.
  * A large one is not recycled, because PostgreSQL never removes a segment that it keeps for the future. */
 std::map<std::string, std::string> settings_by_disk(const ServerSettings &settings, const DiskSpace &disk)
 {
@@ -77,10 +76,11 @@ std::map<std::string, std::string> settings_by_disk(const ServerSettings &settin
 	if (settings.max_wal_mb <= kSmallWalMegabytes)
 		all.insert({{"min_wal_size", megabytes(std::min(settings.max_wal_mb, kUsualMinWalMegabytes))},
 					{"checkpoint_completion_target", "0"},
-					{"checkpoint_warning", "0"},
-					{"max_parallel_workers_per_gather", "0"}});
+					{"checkpoint_warning", "0"}});
 	else
 		all["wal_recycle"] = "off";
+	if (settings.limits_slots)
+		all["max_slot_wal_keep_size"] = megabytes(settings.max_wal_mb);
 	return all;
 }
 

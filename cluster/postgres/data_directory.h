@@ -47,7 +47,8 @@ struct ServerSettings {
 	uint32_t connections = 0;                                    /* for reads, and as many for updates */
 	std::map<std::string, std::string> others;                   /* go before all else here */
 	uint64_t max_wal_mb = kMostWalMegabytes;
-	uint64_t table_bytes = 0; /* with indexes, at the start */
+	bool limits_slots = false; /* to max_wal_mb */
+	uint64_t table_bytes = 0;  /* with indexes, at the start */
 };
 
 uint64_t shared_buffer_megabytes(const ServerSettings &settings);

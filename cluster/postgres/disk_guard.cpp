@@ -9,11 +9,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/files/descriptor.h"
 #include "model/error.h"
 #include "postgres/connection.h"
 #include "postgres/disk_room.h"
 #include "postgres/server_processes.h"
-#include "vecext/pause_signal.h"
+#include "vecext/session_pause.h"
 
 namespace vecext::postgres {
 
@@ -27,6 +28,7 @@ constexpr std::chrono::seconds kRefillDelay{3};
 constexpr uint64_t kPlentyBytes = uint64_t{8} << 30;
 constexpr uint64_t kFastestBytesPerMillisecond = 8 << 20;
 constexpr uint64_t kCopiesOfData = 3; /* the table, an index and the log */
+constexpr char kDataFolder[] = "/postgres/data";
 
 /* Index builds, loads of snapshots, and the backends that the pool has named. */
 constexpr char kCancelGrowth[] =
@@ -43,10 +45,26 @@ void checkpoint(Connection &connection, Deadline deadline)
 	connection.command("CHECKPOINT", deadline);
 }
 
+bool is_near_headroom(const DiskSpace &disk)
+{
+	return disk.free < 2 * disk.headroom();
+}
+
+template <class Talk> bool attempt(const Talk &talk)
+{
+	try {
+		talk();
+		return true;
+	} catch (const std::exception &error) {
+		spdlog::debug("the guard of the disk got no answer from PostgreSQL: {}", error.what());
+		return false;
+	}
+}
+
 } /* namespace */
 
 DiskGuard::DiskGuard(std::string storage)
-	: storage_(std::move(storage)), wal_(storage_ + "/postgres/data"), reserve_(storage_ + "/.reserve")
+	: storage_(std::move(storage)), wal_(storage_ + kDataFolder), reserve_(storage_ + "/.reserve")
 {
 	if (DiskSpace::at(storage_).free <= reserve_.size())
 		next_refill_ = Time::max();
@@ -74,6 +92,7 @@ void DiskGuard::stop()
 	reusable_.stop();
 	task_.stop();
 	sending_ = {};
+	braking_.reset();
 	has_plenty_ = false;
 }
 
@@ -227,42 +246,53 @@ void DiskGuard::cancel_growth(const DiskSpace &disk)
 		most_free_ = disk.free;
 }
 
-/* It goes by growth, because a replication slot or an archive may keep the log long. */
+/* It goes by growth, because an archive or wal_keep_size may keep the log long. */
 void DiskGuard::brake_wal(const DiskSpace &disk)
 {
+	if (is_near_headroom(disk))
+		wal_.empty_removed_segments();
+	else
+		wal_.forget_segments();
 	const uint64_t wal = has_plenty_ ? UINT64_MAX : wal_.bytes();
 	least_wal_ = disk.free < disk.headroom() ? std::min(least_wal_, wal) : wal;
-	if (wal - least_wal_ < disk.headroom() / 8)
+	if (wal - least_wal_ <= std::min(disk.headroom() / 8, disk.free / 4))
 		return;
 	checkpoint_while_paused();
 	least_wal_ = wal_.bytes();
 }
 
-/* See vecext/pause_signal.h. */
+/* See vecext/session_pause.h. The lock belongs to the descriptor, since other threads open and close that folder. */
 void DiskGuard::checkpoint_while_paused()
 {
-	const auto sessions = [this] {
+	const files::Directory folder(storage_ + kDataFolder + "/" + kPauseFolder);
+	const struct flock lock = whole_file_lock(F_RDLCK);
+	files::checked(fcntl(folder.get(), F_OFD_SETLK, &lock), "lock", kPauseFolder);
+	const auto pause_all_but = [this](pid_t own) {
 		const pid_t server = server_->process();
-		return server > 0 ? children_of(server) : std::set<pid_t>();
+		for (const pid_t process : server > 0 ? children_of(server) : std::set<pid_t>())
+			if (process != own)
+				kill(process, kPauseSignal);
+		make_room();
 	};
-	std::set<pid_t> paused = sessions();
-	std::atomic<pid_t> own = 0;
-	const auto work = [&own](Connection &connection, Deadline deadline) {
-		own = connection.backend();
-		checkpoint(connection, deadline);
-	};
-	const std::future<void> done = begin_sending(work, 30s);
-	Time next_list = steady_clock::now();
-	do {
-		if (own != 0 && steady_clock::now() > next_list) {
-			paused = sessions();
-			paused.erase(own);
-			make_room();
-			next_list = steady_clock::now() + 5ms;
-		}
-		for (const pid_t process : paused)
-			kill(process, kPauseSignal);
-	} while (done.wait_for(kBetweenPauseSignals) != std::future_status::ready);
+	if (!braking_)
+		pause_all_but(0);
+	if (!connect_for_braking())
+		return;
+	const pid_t own = braking_->backend();
+	pause_all_but(own);
+	const auto work = [this] { return attempt([&] { checkpoint(*braking_, steady_clock::now() + 30s); }); };
+	std::future<bool> done = std::async(std::launch::async, work);
+	server_->fit_wal_to_disk();
+	while (done.wait_for(kShortestDiskPause) != std::future_status::ready)
+		pause_all_but(own);
+	wal_.empty_removed_segments();
+	if (!done.get())
+		braking_.reset();
+}
+
+bool DiskGuard::connect_for_braking()
+{
+	return braking_ || attempt([&] { braking_ = std::make_unique<Connection>(conninfo_, steady_clock::now() + 2s); });
 }
 
 /* Another program that is filling the disk would take the space at once. So it gets time to fail,
@@ -298,6 +328,10 @@ void DiskGuard::tend_wal(const DiskSpace &disk)
 {
 	if (!has_plenty_)
 		wal_.allocate();
+	if (!is_near_headroom(disk))
+		braking_.reset();
+	else if (steady_clock::now() >= next_connecting_ && !connect_for_braking())
+		next_connecting_ = steady_clock::now() + 3s;
 	const uint64_t limit = server_->fit_wal_to_disk() << 20;
 	const bool can_checkpoint = disk.free > (1 << 20) && steady_clock::now() >= next_checkpoint_;
 	if (is_full() && can_checkpoint && wal_.bytes() > 2 * limit && send(checkpoint))
@@ -318,26 +352,18 @@ void DiskGuard::run_retries(const DiskSpace &disk)
 	due.mapped()();
 }
 
-/* In another thread, since the server may be slow now. */
-std::future<void> DiskGuard::begin_sending(Work work, std::chrono::seconds timeout) const
-{
-	return std::async(std::launch::async, [this, timeout, work = std::move(work)] {
-		try {
-			const Deadline deadline = steady_clock::now() + timeout;
-			Connection connection(conninfo_, deadline);
-			work(connection, deadline);
-		} catch (const std::exception &error) {
-			spdlog::debug("the guard of the disk got no answer from PostgreSQL: {}", error.what());
-		}
-	});
-}
-
-/* False while the last statement runs. */
+/* In another thread, since the server may be slow now. False while the last statement runs. */
 bool DiskGuard::send(Work work)
 {
 	if (sending_.valid() && sending_.wait_for(0s) != std::future_status::ready)
 		return false;
-	sending_ = begin_sending(std::move(work), 2s);
+	sending_ = std::async(std::launch::async, [this, work = std::move(work)] {
+		attempt([&] {
+			const Deadline deadline = steady_clock::now() + 2s;
+			Connection connection(conninfo_, deadline);
+			work(connection, deadline);
+		});
+	});
 	return true;
 }
 

@@ -5,9 +5,10 @@
  *  2. New data is refused, so that the headroom stays free (disk_room.h). A collection may still fill the room
  *     that its deleted points have left (reusable_space.h).
  *  3. Statements that still add data are cancelled. Their size was not known when they began.
- *  4. Sessions are slowed down while a checkpoint shortens a growing log. Even a deletion or a first read can log
+ *  4. Sessions are paused while a checkpoint shortens a growing log. Even a deletion or a first read can log
  *     a whole table, and PostgreSQL lets no writer wait for a checkpoint.
- *  5. The reserve is given up (disk_reserve.h).
+ *  5. Replication slots may no longer keep a long log.
+ *  6. The reserve is given up (disk_reserve.h).
  *
  * On any disk, it has a long log removed when writes pause.
  */
@@ -16,6 +17,7 @@
 #include <atomic>
 #include <future>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <set>
 
@@ -39,7 +41,7 @@ public:
 	DiskGuard(const DiskGuard &) = delete;
 	DiskGuard &operator=(const DiskGuard &) = delete;
 
-	/* Starts the thread that takes steps 1 and 3 to 5. It uses the server until stop(). */
+	/* Starts the thread that takes steps 1 and 3 to 6. It uses the server until stop(). */
 	void watch(EmbeddedServer &server, std::string conninfo);
 	void stop();
 
@@ -71,16 +73,16 @@ private:
 	void cancel_growth(const DiskSpace &disk);
 	void brake_wal(const DiskSpace &disk);
 	void checkpoint_while_paused();
+	bool connect_for_braking();
 	void draw_on_reserve(const DiskSpace &disk);
 	void refill_reserve(const DiskSpace &disk);
 	void tend_wal(const DiskSpace &disk);
 	void run_retries(const DiskSpace &disk);
 	using Work = std::function<void(Connection &, model::Deadline)>;
-	std::future<void> begin_sending(Work work, std::chrono::seconds timeout) const;
 	bool send(Work work);
 
 	const std::string storage_;
-	const WalFiles wal_;
+	WalFiles wal_;
 	std::atomic<bool> has_plenty_ = false; /* so much at the last look that writers need not measure */
 	std::atomic<uint64_t> claimed_ = 0;
 	std::atomic<uint8_t> quota_percent_ = 100;
@@ -101,10 +103,11 @@ private:
 	uint64_t wal_when_empty_ = 0;
 	uint64_t least_wal_ = UINT64_MAX; /* since the headroom was last free, or the last braking */
 	WalTrimming trimming_;
-	Time empty_since_ = Time::max(), next_tending_{}, next_checkpoint_{};
+	Time empty_since_ = Time::max(), next_tending_{}, next_checkpoint_{}, next_connecting_{};
 	Time next_refill_{}; /* Time::max() while there is no room for it */
 	logging::Chore refilling_{"reserving disk space"};
 	std::future<void> sending_;
+	std::unique_ptr<Connection> braking_; /* opened early, since sessions may take the last connections */
 	ReusableSpace reusable_;
 	scheduling::PeriodicTask task_;
 };

@@ -166,11 +166,15 @@ pid_t EmbeddedServer::process() const
 uint64_t EmbeddedServer::fit_wal_to_disk()
 {
 	const uint64_t fitting = WalFiles(files_->data()).fitting_megabytes(options_.settings.max_wal_mb);
+	const DiskSpace disk = DiskSpace::at(files_->data());
+	const bool limits_slots = disk.total > 0 && disk.free < disk.headroom() / 2;
 	const std::lock_guard lock(mutex_);
+	const bool is_changed = fitting != options_.settings.max_wal_mb || limits_slots != options_.settings.limits_slots;
 	/* SIGHUP would end a server that has not installed its handlers yet. */
-	if (fitting != options_.settings.max_wal_mb && state_ == State::kReady && pid_ > 0) {
+	if (is_changed && state_ == State::kReady && pid_ > 0) {
 		ServerSettings next = options_.settings;
 		next.max_wal_mb = fitting;
+		next.limits_slots = limits_slots;
 		files_->write_settings(next);
 		options_.settings = std::move(next);
 		kill(pid_, SIGHUP);

@@ -62,7 +62,8 @@ public:
 	/* The process whose children serve; -1 while none runs. */
 	pid_t process() const;
 
-	/* Lets max_wal_size follow the free space, and returns it in MB. For one thread, after start(). */
+	/* Lets max_wal_size follow the free space, and returns it in MB. With less than half of the headroom free, it also
+	 * limits what replication slots keep. For one thread, after start(). */
 	uint64_t fit_wal_to_disk();
 
 private:

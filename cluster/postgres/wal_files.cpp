@@ -10,8 +10,8 @@
 #include <algorithm>
 #include <bit>
 #include <filesystem>
+#include <tuple>
 
-#include "base/files/descriptor.h"
 #include "postgres/disk_reserve.h"
 
 namespace vecext::postgres {
@@ -32,6 +32,11 @@ template <class Visit> void for_each_segment(const std::string &folder, const Vi
 			S_ISREG(file.st_mode))
 			visit(path, file);
 	}
+}
+
+files::Descriptor open_segment(const std::filesystem::path &path)
+{
+	return files::Descriptor(open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
 }
 
 } /* namespace */
@@ -81,10 +86,27 @@ void WalFiles::allocate() const
 		const int64_t missing = file.st_size - file.st_blocks * S_BLKSIZE;
 		if (missing <= 0 || DiskSpace::at(folder_).free < 2 * static_cast<uint64_t>(missing))
 			return;
-		const files::Descriptor segment(open(path.c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK));
+		const files::Descriptor segment = open_segment(path);
 		/* Not posix_fallocate(), which may write, and so race with the server. */
 		if (segment.get() >= 0)
 			fallocate(segment.get(), FALLOC_FL_KEEP_SIZE, 0, file.st_size);
+	});
+}
+
+void WalFiles::empty_removed_segments()
+{
+	std::erase_if(segments_, [](const auto &entry) {
+		const int segment = entry.second.get();
+		struct stat file {};
+		if (fstat(segment, &file) != 0 || file.st_ino != entry.first)
+			return true;
+		if (file.st_nlink == 0)
+			std::ignore = ftruncate(segment, 0);
+		return file.st_nlink == 0;
+	});
+	for_each_segment(folder_, [&](const std::filesystem::path &path, const struct stat &file) {
+		if (!segments_.contains(file.st_ino))
+			segments_.emplace(file.st_ino, open_segment(path));
 	});
 }
 

@@ -8,7 +8,10 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <string>
+
+#include "base/files/descriptor.h"
 
 namespace vecext::postgres {
 
@@ -30,8 +33,14 @@ public:
 	/* New segments are sparse. With their space allocated, writes to them succeed on a full disk. */
 	void allocate() const;
 
+	/* Each session keeps the last segment that it wrote open. So a removed segment can take space for as long as that
+	 * session is idle. This empties the segments that were removed since the last call. For one thread. */
+	void empty_removed_segments();
+	void forget_segments() { segments_.clear(); } /* call it if the next call may be far off */
+
 private:
 	std::string folder_, tables_;
+	std::map<ino_t, files::Descriptor> segments_;
 };
 
 /* A long log makes a load cheap, but afterwards it only takes space. This tells when a checkpoint should remove it.

@@ -28,18 +28,19 @@ void record_free_page(Relation index, BlockNumber block)
 }
 
 /* TOAST keeps a table's rows below a quarter of a page. Our indexes have larger ones. */
-int64 reusable_bytes(Relation relation)
+int64 reusable_bytes(Relation relation, BlockNumber sample)
 {
 	const bool is_index = relation->rd_rel->relkind == RELKIND_INDEX;
 	const Size kept = is_index ? 0 : RelationGetTargetPageFreeSpace(relation, HEAP_DEFAULT_FILLFACTOR);
 	const Size least = kept + (is_index ? BLCKSZ / 2 : BLCKSZ / 4);
+	const uint64 blocks = RelationGetNumberOfBlocks(relation), count = Min(blocks, sample);
 	int64 bytes = 0;
-	for (BlockNumber block = 0, end = RelationGetNumberOfBlocks(relation); block < end; block++) {
+	for (uint64 i = 0; i < count; i++) {
 		CHECK_FOR_INTERRUPTS();
-		if (const Size room = GetRecordedFreeSpace(relation, block); room >= least)
+		if (const Size room = GetRecordedFreeSpace(relation, i * blocks / count); room >= least)
 			bytes += static_cast<int64>(room - kept);
 	}
-	return bytes;
+	return count == blocks ? bytes : static_cast<int64>(bytes * blocks / count);
 }
 
 } /* namespace vecext::pages */

@@ -14,7 +14,8 @@ BlockNumber mapped_page(Relation index, Size room);
 /* Notes that a whole page is free. */
 void record_free_page(Relation index, BlockNumber block);
 
-/* Of a table or an index that has a file. It leaves out the ends of full pages, and what the fillfactor keeps. */
-int64 reusable_bytes(Relation relation);
+/* Of a table or an index that has a file. It leaves out the ends of full pages, and what the fillfactor keeps.
+ * With more pages than `sample`, it is an estimate. */
+int64 reusable_bytes(Relation relation, BlockNumber sample = MaxBlockNumber);
 
 } /* namespace vecext::pages */

@@ -18,6 +18,7 @@ extern "C" {
 #include "utils/rel.h"
 }
 
+#include "pages/free_space.h"
 #include "pg/pauses.h"
 #include "pg/settings.h"
 
@@ -42,21 +43,17 @@ uint64_t free_disk_bytes()
 
 /* By a sample of the larger of the table and its TOAST table. VACUUM tells the free space map of deleted rows, but
  * writers find those pages only when it has ended. */
-uint64_t sampled_free_bytes(Relation table)
+uint64_t room_of_deleted_rows(Relation table)
 {
-	constexpr uint64_t kSample = 256;
+	constexpr BlockNumber kSample = 256;
 	Relation toast =
 		OidIsValid(table->rd_rel->reltoastrelid) ? table_open(table->rd_rel->reltoastrelid, AccessShareLock) : nullptr;
 	Relation larger = toast && RelationGetNumberOfBlocks(toast) > RelationGetNumberOfBlocks(table) ? toast : table;
 	const bool is_usable = GetPageWithFreeSpace(larger, BLCKSZ / 4) != InvalidBlockNumber;
-	const uint64_t blocks = is_usable ? RelationGetNumberOfBlocks(larger) : 0;
-	uint64_t sum = 0;
-	for (uint64_t i = 0; i < kSample && blocks > 0; i++)
-		if (const Size free = GetRecordedFreeSpace(larger, i * blocks / kSample); free >= BLCKSZ / 4)
-			sum += free;
+	const int64 bytes = is_usable ? reusable_bytes(larger, kSample) : 0;
 	if (toast)
 		table_close(toast, AccessShareLock);
-	return sum * blocks / kSample;
+	return bytes;
 }
 
 } /* namespace */
@@ -68,7 +65,7 @@ void define_merge_room()
 					   "With less on the disk of the data directory, rows stay pending. 0 turns this off.",
 					   &merge_min_free_space, 0, 0, INT_MAX, PGC_SUSET, GUC_UNIT_MB, nullptr, nullptr, nullptr);
 	if (process_shared_preload_libraries_in_progress && merge_min_free_space > 0)
-		pg::obey_pause_signal();
+		pg::obey_session_pauses();
 }
 
 bool has_room_to_merge(uint64_t new_pages)
@@ -86,7 +83,7 @@ VECEXT_FUNCTION(vecext_has_room)
 	const uint64_t free = free_disk_bytes();
 	const bool has_room =
 		free >= bytes_to_keep() || (free >= bytes_to_keep() / 16 * 9 && RELKIND_HAS_STORAGE(table->rd_rel->relkind) &&
-									free + sampled_free_bytes(table) >= bytes_to_keep());
+									free + room_of_deleted_rows(table) >= bytes_to_keep());
 	table_close(table, NoLock);
 	PG_RETURN_BOOL(has_room);
 }

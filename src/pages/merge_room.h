@@ -5,7 +5,7 @@
  * searches find pending rows. So it need not be the writer that fills a disk.
  *
  * The SQL function vecext_has_room() lets the triggers of a single node's views leave the same space free. A server
- * that starts with the setting also obeys vecext/pause_signal.h.
+ * that starts with the setting also obeys vecext/session_pause.h.
  */
 #pragma once
 

@@ -1,11 +1,15 @@
 /*
  * pauses.cpp: see pauses.h.
+ *
+ * CHECK_FOR_INTERRUPTS has no hook, and a scan of dead rows reaches none of the executor's. But one interrupt only
+ * writes to the log, and the log has a hook. So the signal asks for the report of pg_log_backend_memory_contexts().
+ * The hook waits at its first line, and drops all its lines.
  */
 #include "pg/pauses.h"
 
-#include <ctime>
+#include <unistd.h>
 
-#include "vecext/pause_signal.h"
+#include "vecext/session_pause.h"
 
 #include "pg/compat.h"
 
@@ -18,42 +22,76 @@ namespace vecext::pg {
 
 namespace {
 
-std::chrono::nanoseconds used_cpu_time()
-{
-	timespec now = {};
-	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now);
-	return std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
-}
+constexpr long kPollMicroseconds = 2000;
 
-/* Each lightweight lock holds off interrupts. One is allowed, because a scan nearly always holds a page's lock. That is
- * mostly a shared one, which a checkpoint can have too. */
-bool would_hold_up_checkpoint()
-{
-	return MyProc == nullptr || MyBackendType == B_CHECKPOINTER || CritSectionCount > 0 || InterruptHoldoffCount > 1 ||
-		   MyProc->delayChkptFlags != 0;
-}
+emit_log_hook_type next_log_hook = nullptr;
+volatile sig_atomic_t is_asked = false; /* the pending report is ours */
+volatile sig_atomic_t is_waiting = false;
+bool is_own_report = false;
 
-/* A terminal sends the same signal when its window changes. */
-void pause_if_safe(int, siginfo_t *sender, void *)
+/* The checkpointer and its like have no database, and go on. */
+void ask_for_report(int)
 {
-	static std::chrono::nanoseconds next_pause;
-	if (sender->si_code != SI_USER || would_hold_up_checkpoint() || used_cpu_time() < next_pause)
+	if (!OidIsValid(MyDatabaseId) || is_waiting)
 		return;
-	const int saved = errno;
-	const timespec time = {0, std::chrono::nanoseconds(kPauseTime).count()};
-	nanosleep(&time, nullptr);
-	next_pause = used_cpu_time() + kWorkBetweenPauses;
-	errno = saved;
+	is_asked = true;
+	LogMemoryContextPending = true;
+	InterruptPending = true;
+}
+
+bool is_locked(int folder)
+{
+	struct flock lock = whole_file_lock(F_WRLCK);
+	return fcntl(folder, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+}
+
+bool is_interrupted()
+{
+	return ProcDiePending || (QueryCancelPending && QueryCancelHoldoffCount == 0);
+}
+
+/* It raises no error. The report's next check for interrupts does that. */
+void wait_for_end_of_pause()
+{
+	const bool delays_checkpoint = MyProc == nullptr || MyProc->delayChkptFlags != 0;
+	const int folder = delays_checkpoint ? -1 : open(kPauseFolder, O_RDONLY | O_CLOEXEC);
+	if (folder < 0)
+		return;
+	while (is_locked(folder) && !is_interrupted())
+		pg_usleep(kPollMicroseconds);
+	close(folder);
+}
+
+bool is_from(const char *origin, const char *wanted)
+{
+	return origin != nullptr && strcmp(origin, wanted) == 0;
+}
+
+void pause_at_report(ErrorData *message)
+{
+	if (is_from(message->funcname, "ProcessLogMemoryContextInterrupt")) {
+		is_own_report = is_asked;
+		is_waiting = is_asked;
+		if (is_waiting)
+			wait_for_end_of_pause();
+		is_asked = LogMemoryContextPending && is_asked;
+		is_waiting = false;
+	}
+	if (is_own_report && message->elevel == LOG_SERVER_ONLY && is_from(message->filename, "mcxt.c"))
+		message->output_to_server = false;
+	else if (next_log_hook != nullptr)
+		next_log_hook(message);
 }
 
 } /* namespace */
 
-void obey_pause_signal()
+void obey_session_pauses()
 {
+	next_log_hook = emit_log_hook;
+	emit_log_hook = pause_at_report;
 	struct sigaction action = {};
-	action.sa_sigaction = pause_if_safe;
-	sigfillset(&action.sa_mask);
-	action.sa_flags = SA_SIGINFO | SA_RESTART;
+	action.sa_handler = ask_for_report;
+	action.sa_flags = SA_RESTART;
 	sigaction(kPauseSignal, &action, nullptr);
 }
 

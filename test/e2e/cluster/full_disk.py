@@ -205,11 +205,14 @@ def test_random_writes_through_a_view_stop_in_time_and_resume_after_deletions(cl
     never_crashed(node)
 
 
-@pytest.mark.parametrize("turn", range(2))
+@pytest.mark.parametrize("turn", range(3))
 def test_random_first_reads_and_deletions_log_more_than_is_free(cluster, turn):
-    """Short vectors stay in their rows. Each step logs the pages of the whole table, at least for their hint bits."""
-    node, draw = on_disk(cluster.single(), 384).start(), random.Random(f"{os.environ.get('SEED', '1')} {turn}")
-    size, points = draw.choice((256, 384, 448)), "/collections/short/points"
+    """Short vectors stay in their rows. Each step logs the pages of the whole table, at least for their hint bits.
+    With the default buffers, no read from the disk slows that down."""
+    del cluster.settings["postgres.shared_buffers_mb"]
+    seed, points = int(os.environ.get("SEED", "1")), "/collections/short/points"
+    draw = random.Random(f"{seed} {turn}")
+    node, size = on_disk(cluster.single(), draw.choice((192, 256, 384))).start(), draw.choice((256, 384, 448))
     node.put("/collections/short", {"vectors": {"size": size, "distance": "Dot"}, "hnsw_config": {"m": 0}})
 
     def is_written(batch):
@@ -217,18 +220,30 @@ def test_random_first_reads_and_deletions_log_more_than_is_free(cluster, turn):
         with contextlib.suppress(AssertionError):
             return node.psql(f"INSERT INTO qdrant.short (id, vector) {rows}") is not None
 
-    batches = next(itertools.filterfalse(is_written, itertools.count()))
-    reads = (
-        lambda: tap.same(node.psql("SELECT count(*) FROM qdrant.short"), f"{batches}000"),
-        lambda: node.post(f"{points}/query", {"query": [1] * size}),
-    )
-    deletions = (
-        lambda: node.psql("DELETE FROM qdrant.short WHERE id::text::int % 2 = 0"),
-        lambda: node.post(f"{points}/delete?wait=true", {"filter": {}}),
-    )
-    for step in draw.choice(reads), deletions[turn]:
-        step()
-        never_crashed(node)
+    def delete_even_ids(sessions):
+        parts = [f"DELETE FROM qdrant.short WHERE id::text::int % {2 * sessions} = {2 * i}" for i in range(sessions)]
+        with ThreadPoolExecutor(sessions) as pool:
+            list(pool.map(node.psql, parts))
+        return rows // 2
+
+    def delete_all():
+        node.post(f"{points}/delete?wait=true", {"filter": {}})
+        return 0
+
+    def read():
+        if draw.random() < 0.5:
+            tap.same(len(node.post(f"{points}/query", {"query": [1] * size})["points"]), min(rows, 10))
+        tap.same(node.psql("SELECT count(*) FROM qdrant.short"), str(rows))
+
+    rows = 1000 * next(itertools.filterfalse(is_written, itertools.count()))
+    if (seed + turn) % 2 == 0:
+        node.psql("SELECT pg_create_physical_replication_slot('forgotten', true)")
+    if draw.random() < 0.5:
+        read()
+    rows = (lambda: delete_even_ids(1), lambda: delete_even_ids(draw.randint(20, 60)), delete_all)[turn]()
+    read()
+    assert "No space left" not in node.log()
+    never_crashed(node)
 
 
 def deletions_make_room(nodes, message, rounds):

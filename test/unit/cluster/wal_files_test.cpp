@@ -1,7 +1,11 @@
 /*
- * wal_trimming_test.cpp: when a checkpoint is asked to remove the write-ahead log.
+ * wal_files_test.cpp: when a checkpoint is asked to remove the write-ahead log, and that this frees its space.
  */
 #include <gtest/gtest.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
 
 #include "postgres/wal_files.h"
 
@@ -28,6 +32,29 @@ struct WatchedLog {
 		return checkpoints;
 	}
 };
+
+TEST(WalFiles, EmptiesOnlySegmentsThatHaveNoNameLeft)
+{
+	namespace fs = std::filesystem;
+	const fs::path data = testing::TempDir() + "vecext-wal-" + std::to_string(getpid());
+	const auto segment = [&](int number) { return data / "pg_wal" / (std::string(23, '0') + std::to_string(number)); };
+	fs::create_directories(data / "pg_wal");
+	std::vector<std::ofstream> sessions;
+	for (int number = 0; number < 4; number++)
+		sessions.emplace_back(segment(number)) << "records" << std::flush;
+	WalFiles wal(data);
+	wal.empty_removed_segments();
+
+	fs::rename(segment(1), segment(9)); /* recycled */
+	fs::create_hard_link(segment(2), data / "archived");
+	fs::remove(segment(2));
+	fs::remove(segment(3));
+	wal.empty_removed_segments();
+	std::vector<std::streamoff> sizes(sessions.size());
+	std::ranges::transform(sessions, sizes.begin(), [](auto &file) { return file.seekp(0, std::ios::end).tellp(); });
+	EXPECT_EQ(sizes, (std::vector<std::streamoff>{7, 7, 7, 0}));
+	fs::remove_all(data);
+}
 
 TEST(WalTrimming, AsksOnceAfterEachLoad)
 {
