@@ -79,8 +79,6 @@ std::map<std::string, std::string> settings_by_disk(const ServerSettings &settin
 					{"checkpoint_warning", "0"}});
 	else
 		all["wal_recycle"] = "off";
-	if (settings.limits_slots)
-		all["max_slot_wal_keep_size"] = megabytes(settings.max_wal_mb);
 	return all;
 }
 
@@ -129,6 +127,10 @@ std::map<std::string, std::string> all_settings(const ServerSettings &settings, 
 	}
 	for (const auto &[name, value] : settings.others)
 		all[name] = value;
+	if (settings.kept_wal != KeptWal::kAll)
+		all["wal_keep_size"] = "0";
+	if (settings.kept_wal == KeptWal::kNone)
+		all["max_slot_wal_keep_size"] = megabytes(settings.max_wal_mb / 2);
 	check_connections(settings, all.at("max_connections"));
 	return all;
 }

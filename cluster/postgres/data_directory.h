@@ -41,14 +41,17 @@ struct DataFormat {
 	bool has_checksums = true;
 };
 
+/* Which old segments stay: those for replication slots and wal_keep_size, only the former, or neither. */
+enum class KeptWal : uint8_t { kAll, kForSlots, kNone };
+
 struct ServerSettings {
 	uint64_t shared_buffers_mb = 0, maintenance_work_mem_mb = 0; /* 0: by memory_bytes */
 	uint64_t memory_bytes = 0;                                   /* that we may use in all */
 	uint32_t connections = 0;                                    /* for reads, and as many for updates */
 	std::map<std::string, std::string> others;                   /* go before all else here */
 	uint64_t max_wal_mb = kMostWalMegabytes;
-	bool limits_slots = false; /* to max_wal_mb */
-	uint64_t table_bytes = 0;  /* with indexes, at the start */
+	KeptWal kept_wal = KeptWal::kAll; /* it goes before `others` */
+	uint64_t table_bytes = 0;         /* with indexes, at the start */
 };
 
 uint64_t shared_buffer_megabytes(const ServerSettings &settings);

@@ -9,12 +9,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/files/descriptor.h"
 #include "model/error.h"
 #include "postgres/connection.h"
 #include "postgres/disk_room.h"
-#include "postgres/server_processes.h"
-#include "vecext/session_pause.h"
 
 namespace vecext::postgres {
 
@@ -45,22 +42,6 @@ void checkpoint(Connection &connection, Deadline deadline)
 	connection.command("CHECKPOINT", deadline);
 }
 
-bool is_near_headroom(const DiskSpace &disk)
-{
-	return disk.free < 2 * disk.headroom();
-}
-
-template <class Talk> bool attempt(const Talk &talk)
-{
-	try {
-		talk();
-		return true;
-	} catch (const std::exception &error) {
-		spdlog::debug("the guard of the disk got no answer from PostgreSQL: {}", error.what());
-		return false;
-	}
-}
-
 } /* namespace */
 
 DiskGuard::DiskGuard(std::string storage)
@@ -82,6 +63,7 @@ void DiskGuard::watch(EmbeddedServer &server, std::string conninfo)
 {
 	server_ = &server;
 	conninfo_ = std::move(conninfo);
+	brake_.emplace(server, conninfo_, storage_ + kDataFolder, task_.stopping());
 	task_.start({"disk guard", kLongestDiskPause}, [this] { step(); });
 	task_.wake();
 	reusable_.start(conninfo_, [this](uint64_t reusable) { return is_short(reusable); });
@@ -92,7 +74,7 @@ void DiskGuard::stop()
 	reusable_.stop();
 	task_.stop();
 	sending_ = {};
-	braking_.reset();
+	brake_.reset();
 	has_plenty_ = false;
 }
 
@@ -221,7 +203,7 @@ void DiskGuard::look(const DiskSpace &disk)
 	has_plenty_ = disk.free >= kPlentyBytes && !is_full();
 	draw_on_reserve(disk);
 	cancel_growth(disk);
-	brake_wal(disk);
+	brake_->look(disk);
 	if (steady_clock::now() < next_tending_)
 		return;
 	next_tending_ = steady_clock::now() + 100ms;
@@ -244,55 +226,6 @@ void DiskGuard::cancel_growth(const DiskSpace &disk)
 	};
 	if (send(cancel))
 		most_free_ = disk.free;
-}
-
-/* It goes by growth, because an archive or wal_keep_size may keep the log long. */
-void DiskGuard::brake_wal(const DiskSpace &disk)
-{
-	if (is_near_headroom(disk))
-		wal_.empty_removed_segments();
-	else
-		wal_.forget_segments();
-	const uint64_t wal = has_plenty_ ? UINT64_MAX : wal_.bytes();
-	least_wal_ = disk.free < disk.headroom() ? std::min(least_wal_, wal) : wal;
-	if (wal - least_wal_ <= std::min(disk.headroom() / 8, disk.free / 4))
-		return;
-	checkpoint_while_paused();
-	least_wal_ = wal_.bytes();
-}
-
-/* See vecext/session_pause.h. The lock belongs to the descriptor, since other threads open and close that folder. */
-void DiskGuard::checkpoint_while_paused()
-{
-	const files::Directory folder(storage_ + kDataFolder + "/" + kPauseFolder);
-	const struct flock lock = whole_file_lock(F_RDLCK);
-	files::checked(fcntl(folder.get(), F_OFD_SETLK, &lock), "lock", kPauseFolder);
-	const auto pause_all_but = [this](pid_t own) {
-		const pid_t server = server_->process();
-		for (const pid_t process : server > 0 ? children_of(server) : std::set<pid_t>())
-			if (process != own)
-				kill(process, kPauseSignal);
-		make_room();
-	};
-	if (!braking_)
-		pause_all_but(0);
-	if (!connect_for_braking())
-		return;
-	const pid_t own = braking_->backend();
-	pause_all_but(own);
-	const auto work = [this] { return attempt([&] { checkpoint(*braking_, steady_clock::now() + 30s); }); };
-	std::future<bool> done = std::async(std::launch::async, work);
-	server_->fit_wal_to_disk();
-	while (done.wait_for(kShortestDiskPause) != std::future_status::ready)
-		pause_all_but(own);
-	wal_.empty_removed_segments();
-	if (!done.get())
-		braking_.reset();
-}
-
-bool DiskGuard::connect_for_braking()
-{
-	return braking_ || attempt([&] { braking_ = std::make_unique<Connection>(conninfo_, steady_clock::now() + 2s); });
 }
 
 /* Another program that is filling the disk would take the space at once. So it gets time to fail,
@@ -328,10 +261,6 @@ void DiskGuard::tend_wal(const DiskSpace &disk)
 {
 	if (!has_plenty_)
 		wal_.allocate();
-	if (!is_near_headroom(disk))
-		braking_.reset();
-	else if (steady_clock::now() >= next_connecting_ && !connect_for_braking())
-		next_connecting_ = steady_clock::now() + 3s;
 	const uint64_t limit = server_->fit_wal_to_disk() << 20;
 	const bool can_checkpoint = disk.free > (1 << 20) && steady_clock::now() >= next_checkpoint_;
 	if (is_full() && can_checkpoint && wal_.bytes() > 2 * limit && send(checkpoint))
@@ -358,11 +287,13 @@ bool DiskGuard::send(Work work)
 	if (sending_.valid() && sending_.wait_for(0s) != std::future_status::ready)
 		return false;
 	sending_ = std::async(std::launch::async, [this, work = std::move(work)] {
-		attempt([&] {
+		try {
 			const Deadline deadline = steady_clock::now() + 2s;
 			Connection connection(conninfo_, deadline);
 			work(connection, deadline);
-		});
+		} catch (const std::exception &error) {
+			spdlog::debug("the guard of the disk got no answer from PostgreSQL: {}", error.what());
+		}
 	});
 	return true;
 }

@@ -5,10 +5,8 @@
  *  2. New data is refused, so that the headroom stays free (disk_room.h). A collection may still fill the room
  *     that its deleted points have left (reusable_space.h).
  *  3. Statements that still add data are cancelled. Their size was not known when they began.
- *  4. Sessions are paused while a checkpoint shortens a growing log. Even a deletion or a first read can log
- *     a whole table, and PostgreSQL lets no writer wait for a checkpoint.
- *  5. Replication slots may no longer keep a long log.
- *  6. The reserve is given up (disk_reserve.h).
+ *  4. Sessions are paused while a growing log is shortened (wal_brake.h).
+ *  5. The reserve is given up (disk_reserve.h).
  *
  * On any disk, it has a long log removed when writes pause.
  */
@@ -17,8 +15,8 @@
 #include <atomic>
 #include <future>
 #include <map>
-#include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 
 #include "base/scheduling/periodic_task.h"
@@ -27,6 +25,7 @@
 #include "postgres/disk_reserve.h"
 #include "postgres/embedded_server.h"
 #include "postgres/reusable_space.h"
+#include "postgres/wal_brake.h"
 
 namespace vecext::postgres {
 
@@ -41,7 +40,7 @@ public:
 	DiskGuard(const DiskGuard &) = delete;
 	DiskGuard &operator=(const DiskGuard &) = delete;
 
-	/* Starts the thread that takes steps 1 and 3 to 6. It uses the server until stop(). */
+	/* Starts the thread that takes steps 1 and 3 to 5. It uses the server until stop(). */
 	void watch(EmbeddedServer &server, std::string conninfo);
 	void stop();
 
@@ -71,9 +70,6 @@ private:
 	void step();
 	void look(const DiskSpace &disk);
 	void cancel_growth(const DiskSpace &disk);
-	void brake_wal(const DiskSpace &disk);
-	void checkpoint_while_paused();
-	bool connect_for_braking();
 	void draw_on_reserve(const DiskSpace &disk);
 	void refill_reserve(const DiskSpace &disk);
 	void tend_wal(const DiskSpace &disk);
@@ -82,7 +78,7 @@ private:
 	bool send(Work work);
 
 	const std::string storage_;
-	WalFiles wal_;
+	const WalFiles wal_;
 	std::atomic<bool> has_plenty_ = false; /* so much at the last look that writers need not measure */
 	std::atomic<uint64_t> claimed_ = 0;
 	std::atomic<uint8_t> quota_percent_ = 100;
@@ -101,13 +97,12 @@ private:
 	std::string conninfo_;
 	uint64_t most_free_ = 0; /* since the last cancellation */
 	uint64_t wal_when_empty_ = 0;
-	uint64_t least_wal_ = UINT64_MAX; /* since the headroom was last free, or the last braking */
+	std::optional<WalBrake> brake_;
 	WalTrimming trimming_;
-	Time empty_since_ = Time::max(), next_tending_{}, next_checkpoint_{}, next_connecting_{};
+	Time empty_since_ = Time::max(), next_tending_{}, next_checkpoint_{};
 	Time next_refill_{}; /* Time::max() while there is no room for it */
 	logging::Chore refilling_{"reserving disk space"};
 	std::future<void> sending_;
-	std::unique_ptr<Connection> braking_; /* opened early, since sessions may take the last connections */
 	ReusableSpace reusable_;
 	scheduling::PeriodicTask task_;
 };

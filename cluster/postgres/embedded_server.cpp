@@ -165,21 +165,31 @@ pid_t EmbeddedServer::process() const
 
 uint64_t EmbeddedServer::fit_wal_to_disk()
 {
-	const uint64_t fitting = WalFiles(files_->data()).fitting_megabytes(options_.settings.max_wal_mb);
-	const DiskSpace disk = DiskSpace::at(files_->data());
-	const bool limits_slots = disk.total > 0 && disk.free < disk.headroom() / 2;
+	ServerSettings next = options_.settings;
+	next.max_wal_mb = WalFiles(files_->data()).fitting_megabytes(next.max_wal_mb);
+	if (next.max_wal_mb != max_wal_megabytes())
+		reload(std::move(next));
+	return max_wal_megabytes();
+}
+
+void EmbeddedServer::keep_wal(KeptWal kept)
+{
+	if (kept == options_.settings.kept_wal)
+		return;
+	ServerSettings next = options_.settings;
+	next.kept_wal = kept;
+	reload(std::move(next));
+}
+
+/* SIGHUP would end a server that has not installed its handlers yet. */
+void EmbeddedServer::reload(ServerSettings next)
+{
 	const std::lock_guard lock(mutex_);
-	const bool is_changed = fitting != options_.settings.max_wal_mb || limits_slots != options_.settings.limits_slots;
-	/* SIGHUP would end a server that has not installed its handlers yet. */
-	if (is_changed && state_ == State::kReady && pid_ > 0) {
-		ServerSettings next = options_.settings;
-		next.max_wal_mb = fitting;
-		next.limits_slots = limits_slots;
-		files_->write_settings(next);
-		options_.settings = std::move(next);
-		kill(pid_, SIGHUP);
-	}
-	return options_.settings.max_wal_mb;
+	if (state_ != State::kReady || pid_ <= 0)
+		return;
+	files_->write_settings(next);
+	options_.settings = std::move(next);
+	kill(pid_, SIGHUP);
 }
 
 /* Runs the server again and again, the longer apart the oftener it fails. A first

@@ -62,15 +62,17 @@ public:
 	/* The process whose children serve; -1 while none runs. */
 	pid_t process() const;
 
-	/* Lets max_wal_size follow the free space, and returns it in MB. With less than half of the headroom free, it also
-	 * limits what replication slots keep. For one thread, after start(). */
-	uint64_t fit_wal_to_disk();
+	/* These three are for one thread, after start(). A change has no effect while the server is not ready. */
+	uint64_t fit_wal_to_disk(); /* lets max_wal_size follow the free space, and returns it in MB */
+	void keep_wal(KeptWal kept);
+	uint64_t max_wal_megabytes() const { return options_.settings.max_wal_mb; }
 
 private:
 	struct Watch;
 
 	[[noreturn]] void fail_to_start();
 	void reload();
+	void reload(ServerSettings next);
 	void watch();
 	bool run_once();
 	void set_state(State state);

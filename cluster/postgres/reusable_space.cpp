@@ -120,13 +120,14 @@ void ReusableSpace::vacuum_shards(Connection &connection)
 	next_vacuum_ = Clock::now() + (Clock::now() - start);
 }
 
-/* Like autovacuum, it is throttled, and gives way to whoever waits for its lock. */
+/* Like autovacuum, it gives way to whoever waits for its lock. It is throttled far less, because writes wait for it. */
 void ReusableSpace::run_yielding(const std::string &sql, Connection &observer)
 {
 	constexpr std::chrono::milliseconds kLookAtLocks{200};
 	Connection worker(conninfo_, Clock::now() + std::chrono::seconds(10), &task_.stopping());
 	worker.configure_for_long_work("vecextd vacuum");
-	worker.configure({{"vacuum_cost_delay", "2"}, {"max_parallel_maintenance_workers", "0"}});
+	worker.configure(
+		{{"vacuum_cost_delay", "2"}, {"vacuum_cost_limit", "2000"}, {"max_parallel_maintenance_workers", "0"}});
 	const std::string waiters = fmt::format(
 		"SELECT FROM pg_locks WHERE NOT granted AND locktype = 'relation' AND {} = ANY (pg_blocking_pids(pid))",
 		worker.backend());

@@ -8,6 +8,7 @@
 #include "pg/pauses.h"
 
 #include <unistd.h>
+#include <utility>
 
 #include "vecext/session_pause.h"
 
@@ -15,7 +16,9 @@
 
 extern "C" {
 #include "miscadmin.h"
+#include "replication/walsender.h"
 #include "storage/proc.h"
+#include "utils/guc.h"
 }
 
 namespace vecext::pg {
@@ -27,13 +30,16 @@ constexpr long kPollMicroseconds = 2000;
 emit_log_hook_type next_log_hook = nullptr;
 volatile sig_atomic_t is_asked = false; /* the pending report is ours */
 volatile sig_atomic_t is_waiting = false;
+volatile sig_atomic_t hidden_level = 0; /* of log_min_messages, until the report begins */
 bool is_own_report = false;
 
-/* The checkpointer and its like have no database, and go on. */
+/* The checkpointer and its like have no database. They go on, as do the senders that let the log be removed. */
 void ask_for_report(int)
 {
-	if (!OidIsValid(MyDatabaseId) || is_waiting)
+	if (!OidIsValid(MyDatabaseId) || am_walsender || is_waiting)
 		return;
+	if (log_min_messages > ERROR) /* a message that is not logged reaches no hook */
+		hidden_level = std::exchange(log_min_messages, LOG);
 	is_asked = true;
 	LogMemoryContextPending = true;
 	InterruptPending = true;
@@ -72,6 +78,9 @@ void pause_at_report(ErrorData *message)
 	if (is_from(message->funcname, "ProcessLogMemoryContextInterrupt")) {
 		is_own_report = is_asked;
 		is_waiting = is_asked;
+		if (hidden_level != 0)
+			log_min_messages = hidden_level;
+		hidden_level = 0;
 		if (is_waiting)
 			wait_for_end_of_pause();
 		is_asked = LogMemoryContextPending && is_asked;

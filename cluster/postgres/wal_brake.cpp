@@ -1,0 +1,143 @@
+/*
+ * wal_brake.cpp: see wal_brake.h.
+ */
+#include "postgres/wal_brake.h"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <future>
+#include <utility>
+
+#include "base/files/descriptor.h"
+#include "postgres/connection.h"
+#include "postgres/disk_room.h"
+#include "postgres/server_processes.h"
+#include "vecext/session_pause.h"
+
+namespace vecext::postgres {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr std::chrono::milliseconds kBetweenSignals{2};
+constexpr std::chrono::seconds kPatienceWithLog{5};
+
+constexpr char kLaterCheckpoint[] = "SELECT pg_sleep(0.02); CHECKPOINT";
+constexpr char kCancelStatements[] = "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' "
+									 "AND backend_type <> 'walsender' AND pid <> pg_backend_pid()";
+
+template <class Talk> bool is_answered(const Talk &talk)
+{
+	try {
+		talk();
+		return true;
+	} catch (const std::exception &error) {
+		spdlog::debug("the brake on the WAL got no answer from PostgreSQL: {}", error.what());
+		return false;
+	}
+}
+
+} /* namespace */
+
+WalBrake::WalBrake(EmbeddedServer &server, std::string conninfo, std::string data, const std::atomic<bool> &stopping)
+	: server_(server), conninfo_(std::move(conninfo)), data_(std::move(data)), stopping_(stopping), wal_(data_)
+{
+}
+
+WalBrake::~WalBrake() = default;
+
+void WalBrake::rest()
+{
+	least_wal_ = UINT64_MAX;
+	connection_.reset();
+	wal_.forget_segments();
+	server_.keep_wal(KeptWal::kAll);
+}
+
+/* It goes by growth, because a log that cannot be shortened must not pause sessions that only read. */
+void WalBrake::look(const DiskSpace &disk)
+{
+	if (disk.free >= 2 * disk.headroom())
+		return rest();
+	if (Clock::now() >= next_connecting_ && !connect())
+		next_connecting_ = Clock::now() + 3s;
+	wal_.empty_removed_segments();
+	const uint64_t wal = wal_.bytes();
+	least_wal_ = disk.free < disk.headroom() ? std::min(least_wal_, wal) : wal;
+	if (wal - least_wal_ <= std::min(disk.headroom() / 8, disk.free / 4))
+		return;
+	/* The lock belongs to the descriptor, since other threads open and close that folder. */
+	const files::Directory folder(data_ + "/" + kPauseFolder);
+	const struct flock lock = whole_file_lock(F_RDLCK);
+	files::checked(fcntl(folder.get(), F_OFD_SETLK, &lock), "lock", kPauseFolder);
+	pause_sessions();
+	if (connect())
+		shorten_log();
+	least_wal_ = wal_.bytes();
+}
+
+void WalBrake::shorten_log()
+{
+	bool goes_on = run_while_paused("CHECKPOINT");
+	uint64_t least = wal_.bytes();
+	for (auto end = Clock::now() + kPatienceWithLog; goes_on && is_log_in_the_way() && Clock::now() < end;) {
+		goes_on = run_while_paused(kLaterCheckpoint);
+		if (const uint64_t wal = wal_.bytes(); wal < least) {
+			least = wal;
+			end = Clock::now() + kPatienceWithLog;
+		}
+	}
+	if (!goes_on || !is_log_in_the_way())
+		return;
+	spdlog::warn("the disk is full, so replication slots and wal_keep_size lose their WAL");
+	server_.keep_wal(KeptWal::kNone);
+	for (int i = 0; i < 10 && goes_on && is_log_in_the_way(); i++) /* the settings take a moment to arrive */
+		goes_on = run_while_paused(kLaterCheckpoint);
+	server_.keep_wal(KeptWal::kForSlots);
+	if (!goes_on || !is_log_in_the_way())
+		return;
+	spdlog::warn("the disk is full and the WAL cannot be removed, so statements are cancelled; check archive_command");
+	note_disk_shortage();
+	run_while_paused(kCancelStatements);
+}
+
+/* A checkpoint leaves at most the limit and a segment or two. */
+bool WalBrake::is_log_in_the_way() const
+{
+	const DiskSpace disk = DiskSpace::at(data_);
+	return disk.free < disk.headroom() / 2 && wal_.bytes() > (server_.max_wal_megabytes() << 20) * 3 / 2;
+}
+
+bool WalBrake::connect()
+{
+	return connection_ || is_answered([&] {
+			   connection_ = std::make_unique<Connection>(conninfo_, Clock::now() + 2s, &stopping_);
+			   own_backend_ = connection_->backend();
+		   });
+}
+
+void WalBrake::pause_sessions() const
+{
+	const pid_t server = server_.process();
+	for (const pid_t process : server > 0 ? children_of(server) : std::set<pid_t>())
+		if (process != own_backend_)
+			kill(process, kPauseSignal);
+	make_disk_room();
+}
+
+/* New sessions need the signal too. False if the statement failed. */
+bool WalBrake::run_while_paused(const char *sql)
+{
+	const auto run = [&] { return is_answered([&] { connection_->command(sql, Clock::now() + 30s); }); };
+	std::future<bool> done = std::async(std::launch::async, run);
+	while (done.wait_for(kBetweenSignals) != std::future_status::ready)
+		pause_sessions();
+	wal_.empty_removed_segments();
+	if (!done.get())
+		connection_.reset();
+	return connection_ && !stopping_;
+}
+
+} /* namespace vecext::postgres */

@@ -1,0 +1,58 @@
+/*
+ * wal_brake.h: keeps the write-ahead log of the embedded server from taking the last free space.
+ *
+ * Even a deletion or a first read can log a whole table, and PostgreSQL lets no writer wait for a checkpoint. So when the
+ * log grows within the headroom, all sessions are paused (vecext/session_pause.h) for these steps:
+ *
+ *  1. A checkpoint removes the old segments. That is usually enough.
+ *  2. With less than half of the headroom free, it is repeated while an archive or a standby catches up.
+ *  3. If they stall, replication slots lose their segments, and wal_keep_size is 0 until the disk has room.
+ *  4. If the log still stays, the running statements are cancelled.
+ *
+ * For one thread.
+ */
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <memory>
+#include <string>
+
+#include "postgres/disk_reserve.h"
+#include "postgres/embedded_server.h"
+#include "postgres/wal_files.h"
+
+namespace vecext::postgres {
+
+class Connection;
+
+class WalBrake {
+public:
+	/* The references outlive it. Once `stopping` is set, it ends its steps soon. */
+	WalBrake(EmbeddedServer &server, std::string conninfo, std::string data, const std::atomic<bool> &stopping);
+	~WalBrake();
+
+	/* Call it before the fastest writer can have taken half of what is free. It returns when a pause has ended. */
+	void look(const DiskSpace &disk);
+
+private:
+	using Clock = std::chrono::steady_clock;
+
+	void rest();
+	void shorten_log();
+	bool is_log_in_the_way() const;
+	bool connect();
+	void pause_sessions() const;
+	bool run_while_paused(const char *sql);
+
+	EmbeddedServer &server_;
+	const std::string conninfo_, data_;
+	const std::atomic<bool> &stopping_;
+	WalFiles wal_;
+	uint64_t least_wal_ = UINT64_MAX;        /* since the headroom was last free, or the last pause */
+	std::unique_ptr<Connection> connection_; /* opened early, since sessions may take the last connections */
+	pid_t own_backend_ = 0;
+	Clock::time_point next_connecting_{};
+};
+
+} /* namespace vecext::postgres */
