@@ -62,6 +62,7 @@ public:
 			   (postgres::is_disk_guarded() || quota_->usage().disk_usage_percent.value_or(0) + free_percent <= 100);
 	}
 
+	bool is_disk_short() override { return quota_->exceeded().disk_usage; }
 	bool adds_data(const model::UpdateOperation &operation) override { return collection::adds_data(operation); }
 	postgres::Growth growth_of(const model::UpdateOperation &operation) override
 	{

@@ -102,7 +102,7 @@ std::string encode_request(const AddressedRequest &addressed)
 AddressedRequest decode_request(std::string_view bytes)
 {
 	auto message = parsed<pb::Request>(bytes);
-	require_of_message(message.kind() <= replica::Request::kTakeOver, "is of an unknown kind");
+	require_of_message(message.kind() <= replica::Request::kCount, "is of an unknown kind");
 	replica::Request request{.kind = static_cast<replica::Request::Kind>(message.kind()),
 							 .epoch = message.epoch(),
 							 .previous = position_from(message.previous()),
@@ -133,6 +133,8 @@ std::string encode_reply(const replica::Reply &reply)
 	message.set_token(reply.token);
 	message.set_over_quota(reply.over_quota);
 	message.set_standing(static_cast<uint32_t>(reply.standing));
+	if (reply.points)
+		message.add_points(*reply.points);
 	encode_into(reply.patch, message.mutable_patch());
 	return message.SerializeAsString();
 }
@@ -144,8 +146,12 @@ replica::Reply decode_reply(std::string_view bytes)
 						   message.wanted()};
 	require_of_message(message.standing() <= static_cast<uint32_t>(replica::Standing::kListening),
 					   "has an unknown standing");
-	return {std::move(status), message.token(), take_patch(message.mutable_patch()), message.over_quota(),
-			static_cast<replica::Standing>(message.standing())};
+	return {std::move(status),
+			message.token(),
+			take_patch(message.mutable_patch()),
+			message.over_quota(),
+			static_cast<replica::Standing>(message.standing()),
+			message.points().empty() ? std::nullopt : std::optional(message.points(0))};
 }
 
 } /* namespace vecext::replication */

@@ -212,14 +212,42 @@ std::optional<Failure> Driver::prepare(Call *call)
 	if (call->peer != self_ && services_.proposals.is_suspended())
 		return Failure{Failure::kUnsent, "this peer's database is an older copy"};
 	try {
-		if (call->request.kind == Request::kRecover && !storage_->has_room())
+		if (call->request.kind == Request::kRecover && !storage_->has_room()) {
+			shed_deleted_points(call->peer);
 			return Failure{Failure::kUnsent, "this peer has no room for a repair"};
+		}
 		return acceptor_.add_patch(call, read_ahead_.take(*call));
 	} catch (const std::exception &error) {
 		if (failure_from(error).kind == Failure::kBroken && !is_closed_)
 			spdlog::warn("{}: cannot read the rows for peer {}: {}", title_, call->peer, error.what());
 		return Failure{Failure::kUnsent, error.what()};
 	}
+}
+
+/* A dead replica gets no deletions, so its rows may take the room that its own repair needs. It gives them up if a full
+ * copy would be clearly smaller. It holds its turn meanwhile, so no leader can bring it back into the set. */
+void Driver::shed_deleted_points(model::PeerId leader)
+{
+	constexpr double kClearlyFewer = 0.9;
+	const std::unique_lock turn(turn_, std::try_to_lock);
+	bool is_dead = false;
+	tell([&] {
+		const auto &replicas = machine_.placement().replicas;
+		is_dead = replicas.contains(self_) && replicas.at(self_) == model::ReplicaState::kDead;
+	});
+	if (!turn || !is_dead || storage_->points() == 0 || !storage_->is_disk_short())
+		return;
+	const Outcome outcome =
+		deliver(services_.network, leader, {address_.collection, address_.name, address_.shard, {Request::kCount}},
+				Clock::now(), is_closed_);
+	const auto *reply = std::get_if<replica::Reply>(&outcome);
+	if (!reply || !reply->points ||
+		static_cast<double>(*reply->points) > kClearlyFewer * static_cast<double>(storage_->points()))
+		return;
+	spdlog::warn("{}: this dead replica gives up its {} points, to make room for the leader's {}", title_,
+				 storage_->points(), *reply->points);
+	tell([this] { machine_.doubt_storage(); });
+	storage_->drop_rows();
 }
 
 /* ---- answers to replicas ---- */
@@ -230,6 +258,8 @@ replica::Reply Driver::serve(const Request &request, model::PeerId caller)
 		throw model::Error(model::ErrorKind::kUnavailable, title_ + " has another table here than the caller knows");
 	if (request.is_for_acceptor())
 		return accept(request);
+	if (request.kind == Request::kCount)
+		return {.points = is_readable() ? std::optional(storage_->points()) : std::nullopt};
 	if (request.kind == Request::kRecover)
 		tell([&] { machine_.asked_to_recover(caller); });
 	else if (storage_->has_room())

@@ -75,6 +75,7 @@ private:
 	bool is_healthy() const { return !is_broken_ && !services_.database.is_down(); }
 	void carry_out(replica::Call call, replica::Time since);
 	std::optional<replica::Failure> prepare(replica::Call *call);
+	void shed_deleted_points(model::PeerId leader);
 	Outcome outcome_of(replica::Call *call, replica::Time since);
 	replica::Reply accept(const replica::Request &request);
 

@@ -46,8 +46,13 @@ public:
 	virtual bool is_indexed() = 0;
 	virtual void build_indexes() = 0;
 
-	/* Whether the disk and the quota allow a repair. Any thread may ask at any time. */
-	virtual bool has_room() = 0;
+	/* Empties the table, and leaves the replica in need of a full copy. */
+	virtual void drop_rows() = 0;
+
+	/* Any thread may ask these three at any time. */
+	virtual bool has_room() = 0;      /* the disk and the quota allow a repair */
+	virtual bool is_disk_short() = 0; /* the disk or its quota does not */
+	virtual uint64_t points() = 0;
 
 	/* Why the quota refuses operations that add data; empty if it does not. Any thread may ask these two. */
 	virtual std::string over_quota() = 0;

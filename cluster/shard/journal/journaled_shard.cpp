@@ -58,6 +58,9 @@ public:
 
 	/* The margin keeps a replica from filling its disk over and over. */
 	bool has_room() override { return host_->has_room(was_full_ ? 5 : 1); }
+	bool is_disk_short() override { return host_->is_disk_short(); }
+	uint64_t points() override { return shard_->points(); }
+	void drop_rows() override;
 	std::string over_quota() override;
 	bool adds_data(const model::UpdateOperation &operation) override { return host_->adds_data(operation); }
 
@@ -374,6 +377,19 @@ void JournaledShard::give_up_rows(const SqlError &error)
 	journal_.commit(transaction);
 	throw model::internal(
 		fmt::format("{} has diverged and needs a full copy: {}", tables_.points, model::bare_text(error)));
+}
+
+void JournaledShard::drop_rows()
+{
+	with_columns([&](const AdoptedSchema &) {
+		journal_.status();
+		Journal::Transaction transaction = journal_.begin(0);
+		transaction.statements.push_back(begin_full_copy(tables_));
+		transaction.statements.push_back({.sql = "UPDATE qdrant_storage.shards SET points = 0 WHERE " + tables_.own});
+		transaction.statements.push_back({.sql = "TRUNCATE " + tables_.points});
+		journal_.commit(transaction);
+		journal_.status(); /* for the shard's counters */
+	});
 }
 
 void JournaledShard::with_columns(const Work &work)

@@ -29,7 +29,8 @@ public:
 
 	virtual bool adds_data(const model::UpdateOperation &operation) = 0;
 	virtual postgres::Growth growth_of(const model::UpdateOperation &operation) = 0;
-	virtual bool has_room(uint8_t free_percent) = 0;    /* on the disk, and within the quota */
+	virtual bool has_room(uint8_t free_percent) = 0; /* on the disk, and within the quota */
+	virtual bool is_disk_short() = 0;
 	virtual scheduling::ByteBudget &write_memory() = 0; /* of write_memory.h */
 
 	virtual bool is_indexed() = 0;

@@ -23,6 +23,7 @@ struct Request {
 		/* From any replica to a Machine. Their replies are empty. */
 		kRecover,  /* asks the leader to repair the caller, or to look at its standing again */
 		kTakeOver, /* asks a follower to replace the leader of `epoch` */
+		kCount,    /* asks the driver for Reply::points; version 0.4.0 refuses it */
 	};
 
 	Kind kind = kPromise;
@@ -48,6 +49,7 @@ struct Reply {
 	Patch patch{};                        /* kFetch; it has a body only if it completes */
 	std::string over_quota{};             /* the error for updates that add data, if any; the driver sets it */
 	Standing standing = Standing::kReady; /* likewise */
+	std::optional<uint64_t> points{};     /* kCount; only of a replica that is in the set */
 };
 
 /* Why a call has no reply. The request may have been carried out. */

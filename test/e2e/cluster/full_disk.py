@@ -205,13 +205,44 @@ def test_random_writes_through_a_view_stop_in_time_and_resume_after_deletions(cl
     never_crashed(node)
 
 
-@pytest.mark.parametrize("turn", range(3))
+@contextlib.contextmanager
+def forgotten_slot(node):
+    node.psql("SELECT pg_create_physical_replication_slot('forgotten', true)")
+    yield
+
+
+@contextlib.contextmanager
+def streaming_slot(node):
+    (folder := node.directory / "received").mkdir()
+    node.psql("SELECT pg_create_physical_replication_slot('streaming', true)")
+    command = f"{os.environ['STAGE_BIN']}/pg_receivewal", "--synchronous", "-nS", "streaming", "-d", node.conninfo
+    with subprocess.Popen([*command, "-D", folder]) as receiver:
+        try:
+            yield
+            tap.same(node.psql("SELECT active FROM pg_replication_slots"), "t")
+        finally:
+            receiver.kill()
+
+
+# Each has its settings, and what it does during the steps.
+WAL_KEEPERS = [
+    ({}, contextlib.nullcontext),
+    ({}, forgotten_slot),
+    ({}, streaming_slot),
+    ({"archive_mode": "on", "archive_command": "sleep 0.02"}, contextlib.nullcontext),
+    ({"wal_keep_size": "1GB", "log_min_messages": "fatal"}, contextlib.nullcontext),
+]
+
+
+@pytest.mark.parametrize("turn", range(len(WAL_KEEPERS)))
 def test_random_first_reads_and_deletions_log_more_than_is_free(cluster, turn):
     """Short vectors stay in their rows. Each step logs the pages of the whole table, at least for their hint bits.
     With the default buffers, no read from the disk slows that down."""
     del cluster.settings["postgres.shared_buffers_mb"]
     seed, points = int(os.environ.get("SEED", "1")), "/collections/short/points"
     draw = random.Random(f"{seed} {turn}")
+    settings, keeper = WAL_KEEPERS[turn]
+    cluster.settings |= {f"postgres.settings.{name}": value for name, value in settings.items()}
     node, size = on_disk(cluster.single(), draw.choice((192, 256, 384))).start(), draw.choice((256, 384, 448))
     node.put("/collections/short", {"vectors": {"size": size, "distance": "Dot"}, "hnsw_config": {"m": 0}})
 
@@ -236,12 +267,12 @@ def test_random_first_reads_and_deletions_log_more_than_is_free(cluster, turn):
         tap.same(node.psql("SELECT count(*) FROM qdrant.short"), str(rows))
 
     rows = 1000 * next(itertools.filterfalse(is_written, itertools.count()))
-    if (seed + turn) % 2 == 0:
-        node.psql("SELECT pg_create_physical_replication_slot('forgotten', true)")
-    if draw.random() < 0.5:
+    deletions = lambda: delete_even_ids(1), lambda: delete_even_ids(draw.randint(20, 60)), delete_all
+    with keeper(node):
+        if draw.random() < 0.5:
+            read()
+        rows = deletions[(seed + turn) % len(deletions)]()
         read()
-    rows = (lambda: delete_even_ids(1), lambda: delete_even_ids(draw.randint(20, 60)), delete_all)[turn]()
-    read()
     assert "No space left" not in node.log()
     never_crashed(node)
 
@@ -287,6 +318,21 @@ def test_deleting_points_ends_the_refusals(cluster, peers, has_quota, rounds):
     if has_quota:
         nodes[0].put("/quotas", {"enabled": True, "max_disk_usage_percent": 70})
     deletions_make_room(nodes, "configured limit" if has_quota else "disk is almost full", rounds)
+
+
+def test_deleting_points_brings_back_the_replica_that_was_full_first(cluster):
+    large, small = two_peers(cluster, 1024, 256)
+    create(large, "large", shard_number=1, replication_factor=2, hnsw_config={"m": 0})
+    batches = 0
+    while states(large, "large") == ["Active", "Active"]:
+        tap.same(upsert(large, "large", batches).status, 200)
+        batches += 1
+    kept = set(random.Random(int(os.environ.get("SEED", "1"))).sample(range(batches * BATCH), batches * BATCH // 2))
+    large.post("/collections/large/points/delete?wait=true", {"points": list(set(range(batches * BATCH)) - kept)})
+    wait_until(lambda: states(large, "large") == ["Active", "Active"], "the repair")
+    tap.same(set(map(int, small.psql("SELECT id FROM qdrant_storage.c1_s0").split())), kept)
+    create(small, "later", 1)
+    never_crashed(small)
 
 
 def outlasts_foreign_file(node):
