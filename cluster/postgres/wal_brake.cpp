@@ -22,7 +22,6 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::chrono::milliseconds kBetweenSignals{2};
-constexpr std::chrono::seconds kPatienceWithLog{5};
 
 constexpr char kLaterCheckpoint[] = "SELECT pg_sleep(0.02); CHECKPOINT";
 constexpr char kCancelStatements[] = "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' "
@@ -80,27 +79,37 @@ void WalBrake::look(const DiskSpace &disk)
 
 void WalBrake::shorten_log()
 {
-	bool goes_on = run_while_paused("CHECKPOINT");
-	uint64_t least = wal_.bytes();
-	for (auto end = Clock::now() + kPatienceWithLog; goes_on && is_log_in_the_way() && Clock::now() < end;) {
-		goes_on = run_while_paused(kLaterCheckpoint);
-		if (const uint64_t wal = wal_.bytes(); wal < least) {
-			least = wal;
-			end = Clock::now() + kPatienceWithLog;
-		}
-	}
-	if (!goes_on || !is_log_in_the_way())
+	if (!run_while_paused("CHECKPOINT") || !stays_in_the_way(500ms))
 		return;
-	spdlog::warn("the disk is full, so replication slots and wal_keep_size lose their WAL");
-	server_.keep_wal(KeptWal::kNone);
-	for (int i = 0; i < 10 && goes_on && is_log_in_the_way(); i++) /* the settings take a moment to arrive */
-		goes_on = run_while_paused(kLaterCheckpoint);
 	server_.keep_wal(KeptWal::kForSlots);
-	if (!goes_on || !is_log_in_the_way())
+	if (!stays_in_the_way(4500ms))
+		return;
+	spdlog::warn("the disk is full, so stalled replication slots lose their WAL");
+	server_.keep_wal(KeptWal::kNone);
+	const bool stays = stays_in_the_way(500ms);
+	server_.keep_wal(KeptWal::kForSlots);
+	if (!stays)
 		return;
 	spdlog::warn("the disk is full and the WAL cannot be removed, so statements are cancelled; check archive_command");
 	note_disk_shortage();
 	run_while_paused(kCancelStatements);
+}
+
+/* Repeats the checkpoint until the log has not shrunk for so long. It is also false after a failure. */
+bool WalBrake::stays_in_the_way(std::chrono::milliseconds patience)
+{
+	uint64_t least = wal_.bytes();
+	for (auto end = Clock::now() + patience; is_log_in_the_way();) {
+		if (Clock::now() >= end)
+			return true;
+		if (!run_while_paused(kLaterCheckpoint))
+			break;
+		if (const uint64_t wal = wal_.bytes(); wal < least) {
+			least = wal;
+			end = Clock::now() + patience;
+		}
+	}
+	return false;
 }
 
 /* A checkpoint leaves at most the limit and a segment or two. */

@@ -6,7 +6,7 @@
  *
  *  1. A checkpoint removes the old segments. That is usually enough.
  *  2. With less than half of the headroom free, it is repeated while an archive or a standby catches up.
- *  3. If they stall, replication slots lose their segments, and wal_keep_size is 0 until the disk has room.
+ *  3. If the log stays, wal_keep_size is 0 until the disk has room. Later, stalled slots lose their segments.
  *  4. If the log still stays, the running statements are cancelled.
  *
  * For one thread.
@@ -40,6 +40,7 @@ private:
 
 	void rest();
 	void shorten_log();
+	bool stays_in_the_way(std::chrono::milliseconds patience);
 	bool is_log_in_the_way() const;
 	bool connect();
 	void pause_sessions() const;

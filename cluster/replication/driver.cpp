@@ -230,12 +230,13 @@ void Driver::shed_deleted_points(model::PeerId leader)
 {
 	constexpr double kClearlyFewer = 0.9;
 	const std::unique_lock turn(turn_, std::try_to_lock);
-	bool is_dead = false;
+	bool is_needless = false;
 	tell([&] {
 		const auto &replicas = machine_.placement().replicas;
-		is_dead = replicas.contains(self_) && replicas.at(self_) == model::ReplicaState::kDead;
+		is_needless = replicas.contains(self_) && replicas.at(self_) == model::ReplicaState::kDead &&
+					  !machine_.placement().distrusted.contains(self_); /* such a one may have to serve again */
 	});
-	if (!turn || !is_dead || storage_->points() == 0 || !storage_->is_disk_short())
+	if (!turn || !is_needless || storage_->points() == 0 || !storage_->is_disk_short())
 		return;
 	const Outcome outcome =
 		deliver(services_.network, leader, {address_.collection, address_.name, address_.shard, {Request::kCount}},
@@ -244,10 +245,9 @@ void Driver::shed_deleted_points(model::PeerId leader)
 	if (!reply || !reply->points ||
 		static_cast<double>(*reply->points) > kClearlyFewer * static_cast<double>(storage_->points()))
 		return;
-	spdlog::warn("{}: this dead replica gives up its {} points, to make room for the leader's {}", title_,
-				 storage_->points(), *reply->points);
 	tell([this] { machine_.doubt_storage(); });
 	storage_->drop_rows();
+	spdlog::warn("{}: this dead replica has deleted its points, to make room for a copy of {}", title_, *reply->points);
 }
 
 /* ---- answers to replicas ---- */

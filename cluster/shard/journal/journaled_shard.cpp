@@ -379,6 +379,7 @@ void JournaledShard::give_up_rows(const SqlError &error)
 		fmt::format("{} has diverged and needs a full copy: {}", tables_.points, model::bare_text(error)));
 }
 
+/* TRUNCATE would take the rows from older snapshots too. */
 void JournaledShard::drop_rows()
 {
 	with_columns([&](const AdoptedSchema &) {
@@ -386,7 +387,7 @@ void JournaledShard::drop_rows()
 		Journal::Transaction transaction = journal_.begin(0);
 		transaction.statements.push_back(begin_full_copy(tables_));
 		transaction.statements.push_back({.sql = "UPDATE qdrant_storage.shards SET points = 0 WHERE " + tables_.own});
-		transaction.statements.push_back({.sql = "TRUNCATE " + tables_.points});
+		transaction.statements.push_back({.sql = "DELETE FROM " + tables_.points});
 		journal_.commit(transaction);
 		journal_.status(); /* for the shard's counters */
 	});

@@ -323,12 +323,19 @@ def test_deleting_points_ends_the_refusals(cluster, peers, has_quota, rounds):
 def test_deleting_points_brings_back_the_replica_that_was_full_first(cluster):
     large, small = two_peers(cluster, 1024, 256)
     create(large, "large", shard_number=1, replication_factor=2, hnsw_config={"m": 0})
-    batches = 0
+    tap.same(upsert(large, "large", 0).status, 200)
+    psql = [f"{os.environ['STAGE_BIN']}/psql", "-XAtq", small.conninfo]
+    reader = subprocess.Popen(psql, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    print("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1;", file=reader.stdin, flush=True)
+    tap.same(reader.stdout.readline(), "1\n")
+    batches = 1
     while states(large, "large") == ["Active", "Active"]:
         tap.same(upsert(large, "large", batches).status, 200)
         batches += 1
     kept = set(random.Random(int(os.environ.get("SEED", "1"))).sample(range(batches * BATCH), batches * BATCH // 2))
     large.post("/collections/large/points/delete?wait=true", {"points": list(set(range(batches * BATCH)) - kept)})
+    wait_until(lambda: "has deleted its points" in small.log(), "room for the repair")
+    tap.same(reader.communicate("SELECT count(*) FROM qdrant.large;")[0], f"{BATCH}\n", "an older snapshot")
     wait_until(lambda: states(large, "large") == ["Active", "Active"], "the repair")
     tap.same(set(map(int, small.psql("SELECT id FROM qdrant_storage.c1_s0").split())), kept)
     create(small, "later", 1)
