@@ -342,6 +342,28 @@ def test_deleting_points_brings_back_the_replica_that_was_full_first(cluster):
     never_crashed(small)
 
 
+def test_an_older_copy_keeps_its_points_because_it_may_have_to_serve_again(cluster):
+    large, small = two_peers(cluster, 1024, 256)
+    third = cluster.peer(bootstrap=large)
+    create(large, "large", 4, shard_number=1, replication_factor=2, hnsw_config={"m": 0})
+    wait_for_agreement([large, small, third.start()])
+    data, older = small.stop().storage / "postgres", small.directory / "older"
+    run("cp", "-a", data, older)
+    wait_for_agreement([large, small.start(), third])
+    large.post("/collections/large/points/delete?wait=true", {"points": list(range(3 * BATCH))})
+    small.stop()
+    shutil.rmtree(data)
+    run("cp", "-a", older, data)
+    take_space(small, leaving=28 * MB)
+    small.launch().wait_ready("/livez")
+    wait_until(lambda: states(large, "large") == ["Active", "Dead"], "the distrust")
+    time.sleep(4)  # its attempts at a repair leave no trace
+    large.kill()
+    wait_until(lambda: third.request("DELETE", f"/cluster/peer/{large.id}?force=true").status == 200, "the removal")
+    wait_until(lambda: states(small, "large") == ["Active"], "the older copy's return")
+    tap.same(count(small, "large"), 4 * BATCH)
+
+
 def outlasts_foreign_file(node):
     create(node, "other", 1)
     take_space(node)
