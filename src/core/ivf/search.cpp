@@ -181,11 +181,11 @@ private:
 
 	bool is_likely_beyond(const NearEntry &entry) const { return entry.estimate(deviations_) > options_.max_distance; }
 
-	/* Entries beyond the range lead by their estimates. By their upper bounds, those of the first lists would stay, since
-	 * they have the least errors. The scan would then end as if the later lists had no rows at the bound. */
+	/* Entries beyond the range lead by the middle of estimate and upper bound. The first lists have the least errors. So
+	 * by upper bounds, their entries would stay and end the scan early. By estimates, luck would keep it going. */
 	float rank_of(const NearEntry &entry) const
 	{
-		return is_likely_beyond(entry) ? entry.estimate(deviations_) : entry.upper;
+		return is_likely_beyond(entry) ? (entry.estimate(deviations_) + entry.upper) / 2 : entry.upper;
 	}
 
 	bool keep_fresh_entries()
