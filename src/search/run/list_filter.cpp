@@ -17,6 +17,7 @@ extern "C" {
 
 #include "candidates/source.h"
 #include "search/run/custom_node.h"
+#include "search/run/row_test.h"
 
 namespace vecext::search {
 
@@ -240,7 +241,7 @@ FilterNode *ListFilter::compile(Expr *condition, const List *terms, int *next)
 		node->keys = candidates::create<KeyList>(castNode(ScalarArrayOpExpr, condition),
 												 static_cast<Expr *>(lsecond(encoded)), scan_);
 	else
-		node->test = ExecInitQual(list_make1(condition), scan_);
+		node->test = init_row_test(list_make1(condition), scan_);
 	terms_ = lappend(terms_, node);
 	return node;
 }
@@ -248,14 +249,14 @@ FilterNode *ListFilter::compile(Expr *condition, const List *terms, int *next)
 ExprState *ListFilter::prepare(List *quals) const
 {
 	if (is_empty() || quals == NIL)
-		return ExecInitQual(quals, scan_);
+		return init_row_test(quals, scan_);
 	auto *all = candidates::create<FilterNode>();
 	ListCell *cell;
 	foreach (cell, quals) {
 		FilterNode *node = node_for(quals_, lfirst(cell));
 		if (node == nullptr) {
 			node = candidates::create<FilterNode>();
-			node->test = ExecInitQual(list_make1(lfirst(cell)), scan_);
+			node->test = init_row_test(list_make1(lfirst(cell)), scan_);
 		}
 		all->branches = lappend(all->branches, node);
 	}

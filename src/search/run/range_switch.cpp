@@ -131,7 +131,7 @@ ExprState *quals_with_lists(PlanState *scan)
 	}
 	ListFilter lists = {};
 	lists.begin(terms, scan);
-	return lists.is_empty() ? scan->qual : lists.prepare(quals);
+	return lists.prepare(quals);
 }
 
 int relation_of(const PlanState *scan)
