@@ -97,6 +97,8 @@ bool Rescorer::next(uint64 missing, Candidate *row)
 		} else {
 			break;
 		}
+		if (source_->is_over_budget)
+			end_ = {.quota = 0, .stop = Stop::kOverBudget};
 	}
 	return false;
 }

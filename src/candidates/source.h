@@ -80,6 +80,9 @@ public:
 	/* Appends candidates in no order. It is not called again after a reason to stop. */
 	virtual BatchEnd next_batch(const Demand &demand, ArenaVector<Candidate> &batch) = 0;
 
+	/* Set by refine() when it returns false: the budget is spent, and the remaining candidates are to be dropped. */
+	bool is_over_budget = false;
+
 	/* Raises a candidate's precision by at least one step. Only the source knows where vectors are stored. False if
 	 * the row is gone or fails the filter. A source that gives only exact distances need not override it. */
 	virtual bool refine(Candidate & /*candidate*/) { return true; }

@@ -63,6 +63,25 @@ SELECT rows_checked('SELECT p.id FROM page p JOIN (SELECT * FROM folder WHERE id
 	WHERE is_dear(p.id) AND p.id < 6000 ORDER BY v <-> q() LIMIT 50') AS checked \gset
 SELECT cmp_ok(nextval('calls'), '<', :checked::bigint / 5, 'the keys of a join are tested before a dear condition');
 
+CREATE FUNCTION counted(value int) RETURNS int STABLE LANGUAGE plpgsql AS 'BEGIN PERFORM nextval(''calls''); RETURN value; END';
+CREATE FUNCTION computes_once(condition text) RETURNS SETOF text LANGUAGE plpgsql AS $$
+DECLARE
+	statement text := format('SELECT id FROM (SELECT * FROM page WHERE %s) s ORDER BY v <-> q() LIMIT 10', condition);
+	before bigint := nextval('calls');
+BEGIN
+	RETURN NEXT cmp_ok(rows_checked(statement), '>', 300, condition || ': many rows are tested');
+	RETURN NEXT cmp_ok(nextval('calls') - before, '<', 20::bigint, condition || ': the operand is not computed for each');
+	RETURN NEXT results_eq(statement, replace(statement, ') s ORDER', ' OFFSET 0) s ORDER'), condition || ': rows');
+END $$;
+SELECT computes_once(condition) FROM unnest(ARRAY['shelf = counted(7)', 'shelf = counted(NULL)', 'counted(2) > shelf AND id % 2 = 0',
+	'shelf = counted(NULL) OR shelf = counted(1) AND body <> ''all w'' || counted(1)', 'ARRAY[shelf] && ARRAY[counted(3)]']) condition;
+
+-- An exact strategy that follows the bounds turns to the order of the table if most members fail.
+SELECT results_eq(format(statement, ''), format(statement, 'OFFSET 0'), format('members that mostly fail: %s, %s rows', rest, wanted))
+FROM unnest(ARRAY['(v <-> q()) + 0 > 1', 'sin(id) > 0.999', 'folder IN (SELECT id FROM folder WHERE title LIKE ''0a%'')']) rest,
+	unnest('{1, 10, 100}'::int[]) wanted,
+	format('SELECT id FROM (SELECT * FROM page WHERE day = 500 AND %s %%s) s ORDER BY v <-> q(), id LIMIT %s', replace(rest, '%', '%%'), wanted) statement;
+
 ALTER TABLE page ENABLE ROW LEVEL SECURITY;
 CREATE POLICY own ON page USING (folder IN (SELECT id FROM folder WHERE title NOT LIKE '0%'));
 \set latest 'SELECT id FROM page WHERE v <-> q() < %s ORDER BY id DESC LIMIT 10'

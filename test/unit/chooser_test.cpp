@@ -109,6 +109,26 @@ struct ImaginedSearch final : Probes {
 
 using Strategies = std::vector<Strategy>;
 
+TEST(Chooser, LetsMembersFailForAboutTheCostOfReadingThemInOrder)
+{
+	for (const double second_index : {0.0, 9000.0}) {
+		ImaginedSearch search;
+		search.members = 3000;
+		search.matches = 5;
+		search.second_index = second_index;
+		search.situation.exact_only = true;
+		Chooser chooser({10, 0, 0, search.rows, search.pages(), search.rows, search.rows, 3000, 3000, 1}, search);
+		chooser.begin(search.situation, 0);
+		double read = 0;
+		while (read < 3000 && chooser.lets_measure(read * search.situation.table.fetch))
+			read += 64;
+		EXPECT_TRUE(chooser.reads_in_order());
+		EXPECT_GT(read, 64);
+		EXPECT_EQ(search.members, second_index > 0 ? 5 : 3000);
+		EXPECT_LT(read, second_index > 0 ? 1000 : 2500);
+	}
+}
+
 TEST(Chooser, CostsASmallFactorWhateverTheEstimates)
 {
 	constexpr int kSearches = 20000;

@@ -41,8 +41,9 @@ void bound_by_codes(IndexSearch *search, std::span<const RowId> rows, packed::Ro
 
 class ListedRows final : public candidates::CandidateSource {
 public:
-	ListedRows(IndexSearch *search, const pg::FilterRows &rows, float range, BoundsFrom from)
-		: search_(search), reader_(search->reader), rows_(rows), range_(range), from_(from)
+	ListedRows(IndexSearch *search, const pg::FilterRows &rows, float range, BoundsFrom from,
+			   candidates::Budget *budget)
+		: search_(search), reader_(search->reader), rows_(rows), range_(range), from_(from), budget_(budget)
 	{
 		arena = query_arena(reader_.context);
 		prepare_source(search);
@@ -73,8 +74,11 @@ public:
 		if (candidate.has_passed)
 			return measure_in_table(search_, candidate);
 		const bool recheck = rows_.needs_recheck(ItemPointerGetBlockNumber(&candidate.tid));
-		if (search_->table->test(candidate.tid, recheck) != candidates::Verdict::kPasses)
+		if (search_->table->test(candidate.tid, recheck) != candidates::Verdict::kPasses) {
+			constexpr uint64 kBetweenQuestions = 64;
+			is_over_budget |= ++failed_ % kBetweenQuestions == 0 && budget_->is_spent({});
 			return false;
+		}
 		candidate.has_passed = true;
 		search_->stats->distances++;
 		NodeHeader header = {};
@@ -168,25 +172,27 @@ private:
 	const pg::FilterRows &rows_;
 	float range_;
 	BoundsFrom from_;
+	candidates::Budget *budget_;
+	uint64 failed_ = 0;
 	uint64 missing_ = 0; /* of the first batch's k rows */
 };
 
 } /* namespace */
 
 candidates::CandidateSource *open_listed_rows(IndexSearch *search, const pg::FilterRows &rows, float range,
-											  bool needs_certainty)
+											  bool needs_certainty, candidates::Budget *budget)
 {
 	const IndexReader &reader = search->reader;
 	if (can_bound_in_copy(search))
-		return candidates::create<ListedRows>(search, rows, range, BoundsFrom::kFullCopy);
+		return candidates::create<ListedRows>(search, rows, range, BoundsFrom::kFullCopy, budget);
 	if (needs_certainty || search->meta.state.centre_version == 0 ||
 		static_cast<QuantizerKind>(search->meta.codes.kind) != QuantizerKind::kRabitq)
 		return nullptr;
 	if (search->way == GraphWay::kLeanCopy)
-		return candidates::create<ListedRows>(search, rows, range, BoundsFrom::kLeanCopy);
+		return candidates::create<ListedRows>(search, rows, range, BoundsFrom::kLeanCopy, budget);
 	/* A node's page costs less than a value in TOAST, but no less than one in its row. */
 	if (search->given.is_ordered && reader.handle->compact() && copy_serves(reader) && has_toasted_values(reader))
-		return candidates::create<ListedRows>(search, rows, range, BoundsFrom::kHints);
+		return candidates::create<ListedRows>(search, rows, range, BoundsFrom::kHints, budget);
 	return nullptr;
 }
 

@@ -130,9 +130,9 @@ WalkRequest plan_walk(const IndexSearch *search, uint32 k, std::optional<double>
 candidates::CandidateSource *open_filtered_walk(IndexSearch *search, WalkRequest &request, candidates::Budget *budget);
 
 /* All rows of a set that pass, also those that the index lacks. The set must not be lossy. Unless `needs_certainty`,
- * the bounds may be likely ones. Null if reading the rows from the table is better. */
+ * the bounds may be likely ones. Null if reading the rows from the table is better. It asks the budget while rows fail. */
 candidates::CandidateSource *open_listed_rows(IndexSearch *search, const pg::FilterRows &rows, float range,
-											  bool needs_certainty);
+											  bool needs_certainty, candidates::Budget *budget);
 
 /* The rows of the index in their certain order, by the bounds of a full copy. It requires can_bound_nodes(). */
 bool can_bound_nodes(const IndexSearch *search);

@@ -86,24 +86,36 @@ double Chooser::listing_budget() const
 	return std::max(2 * listing_cost(), kStatementCost);
 }
 
-/* Until they are listed, members are taken to lie anywhere in the table. What the indexes answer is tested again only
- * after the other conditions, unless one was left out. */
-double Chooser::measuring_cost() const
+/* On a page at hand. What the indexes answer is tested again at most after the other conditions, unless one was left
+ * out. */
+double Chooser::member_cost() const
+{
+	const double members = known_.members;
+	const double answered = listing_ && listing_->may_shrink ? 0 : known_.answered;
+	const double rechecked = listing_ && !listing_->needs_recheck ? 0 : known_.matches / std::max(members, 1.0);
+	const double spared = TableCosts::kOperator * answered * std::max(1 - rechecked, 0.0);
+	return TableCosts::kRow + (listing_ && !listing_->has_whole_filter ? situation_.table.test - spared : 0);
+}
+
+/* Until they are listed, members are taken to lie anywhere in the table. */
+double Chooser::cost_in_order() const
 {
 	const TableCosts &table = situation_.table;
-	const candidates::IndexCosts &index = situation_.index;
-	const double distances = known_.matches * index.distance, members = known_.members;
+	const double distances = known_.matches * situation_.index.distance;
 	if (!has_bitmap())
 		return table.scan(known_) + known_.rows * table.test + distances;
-	const double pages = listing_ ? listing_->pages : -known_.pages * std::expm1(-members / known_.pages);
-	const double answered = listing_ && listing_->may_shrink ? 0 : known_.answered;
-	const double spared = TableCosts::kOperator * answered * std::max(1 - known_.matches / std::max(members, 1.0), 0.0);
-	const double row = TableCosts::kRow + (listing_ && !listing_->has_whole_filter ? table.test - spared : 0);
-	const double in_order = pages * table.page + members * row + distances;
-	if ((listing_ && listing_->is_lossy) || std::isinf(index.bound))
-		return in_order;
+	const double pages = listing_ ? listing_->pages : -known_.pages * std::expm1(-known_.members / known_.pages);
+	return pages * table.page + known_.members * member_cost() + distances;
+}
+
+double Chooser::measuring_cost() const
+{
+	const candidates::IndexCosts &index = situation_.index;
+	if (!has_bitmap() || (listing_ && listing_->is_lossy) || std::isinf(index.bound) || reads_in_order_)
+		return cost_in_order();
+	const double all = known_.members * (situation_.table.page + member_cost()) + known_.matches * index.distance;
 	const double read = std::min(2 * situation_.sought / std::max(known_.matches, 1.0), known_.reach / known_.nodes);
-	return std::min(in_order, members * index.bound + read * (members * (table.page + row) + distances));
+	return std::min(cost_in_order(), known_.members * index.bound + read * all);
 }
 
 /* What a step may cost, after the walk's head start so far. Less than a plain search would be no use to the walk. */
@@ -304,6 +316,18 @@ bool Chooser::lets_walk(double work, double found)
 	const Strategy walk = strategy_;
 	take_turn();
 	return strategy_ == walk || strategy_ == Strategy::kSteered;
+}
+
+bool Chooser::lets_measure(double work)
+{
+	if (is_forced())
+		return true;
+	if (work_before_measuring_ < 0)
+		work_before_measuring_ = work;
+	const double members = known_.members, spent = work - work_before_measuring_;
+	try_shrinking(2 * spent + failed_budget_);
+	reads_in_order_ = 2 * known_.members < members || 2 * spent > cost_in_order();
+	return !reads_in_order_;
 }
 
 } /* namespace vecext::search */

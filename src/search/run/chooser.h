@@ -97,7 +97,8 @@ struct Listing {
 	double members, pages;
 	bool is_lossy;
 	bool has_whole_filter;
-	bool may_shrink = false; /* with a greater budget, by an index that was left out */
+	bool may_shrink = false;   /* with a greater budget, by an index that was left out */
+	bool needs_recheck = true; /* of what its indexes have answered */
 };
 
 struct Sample {
@@ -138,6 +139,9 @@ public:
 	/* Gives the table its turn. `found` are the walk's matches, or infinite if it seeks no more. False if the walk
 	 * must stop for strategy(). */
 	bool lets_walk(double work, double found);
+	/* The same for an exact strategy that reads its members in the order of their bounds. It reads most of them if few
+	 * match. False if it must read them in the order of the table instead, which may be from a smaller bitmap. */
+	bool lets_measure(double work);
 	/* The keys of the filter have become known, so earlier failures to list say nothing. `members` is a share of the
 	 * rows, and `listing` is as in FilterEstimates. */
 	void learn_keys(const TableCosts &table, double members, double listing);
@@ -147,6 +151,7 @@ public:
 	Strategy strategy() const { return strategy_; }
 	const Situation &situation() const { return situation_; }
 	bool is_forced() const;
+	bool reads_in_order() const { return reads_in_order_; }
 	/* The estimates with what the race has learned. */
 	const FilterEstimates &known() const { return known_; }
 	/* Of the index's rows, those that match. */
@@ -163,6 +168,8 @@ private:
 	double expected_walk(bool is_steered) const;
 	double rest_of_walk() const;
 	double listed_row() const { return known_.listing * TableCosts::kListedRow; }
+	double member_cost() const;
+	double cost_in_order() const;
 	double listing_cost() const;
 	double listing_budget() const;
 	double affordable() const;
@@ -185,6 +192,8 @@ private:
 	double spent_ = 0, found_ = 0;
 	double unsteered_ = 0; /* of spent_, what an earlier bitmap would have saved */
 	double next_turn_ = 0; /* a value of spent_ */
+	double work_before_measuring_ = -1;
+	bool reads_in_order_ = false; /* see lets_measure() */
 
 	std::optional<Listing> listing_;
 	double failed_budget_ = 0; /* the greatest that the bitmap has exceeded */

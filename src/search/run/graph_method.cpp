@@ -325,12 +325,12 @@ candidates::CandidateSource *GraphMethod::open_exact_source()
 	const Chooser &chooser = search_.race->chooser;
 	const FilterEstimates &known = chooser.known();
 	const double sought = std::min<double>(sought_, std::max(known.matches * known.reach / known.nodes, 1.0));
-	if (!can_use_bounds() || search_.bitmap.members->lossy_pages > 0 ||
+	if (!can_use_bounds() || chooser.reads_in_order() || search_.bitmap.members->lossy_pages > 0 ||
 		(chooser.is_forced() || query_.spec.ranged ? known.members : known.matches) < kLeastMatchesPerSought * sought)
 		return nullptr;
 	search_.table->set_filter(search_.plan.rest, search_.plan.quals);
 	return hnsw::open_listed_rows(index_, *search_.bitmap.members, coverage_.range,
-								  coverage_.exact_only || settings_.everything || chooser.is_forced());
+								  coverage_.exact_only || settings_.everything || chooser.is_forced(), search_.race);
 }
 
 void GraphMethod::measure()
@@ -343,10 +343,12 @@ void GraphMethod::measure()
 		const Stop stop = take_first_rows(source);
 		sought_ = sought;
 		search_.batch.complete = stop == Stop::kComplete;
-		if (stop != Stop::kIncomplete)
+		if (stop != Stop::kIncomplete && stop != Stop::kOverBudget)
 			return;
 	}
 	resumption_ = Resumption::kNone;
+	if (search_.strategy == Strategy::kExact && !can_read_members(search_)) /* the bitmap may be a new one */
+		set_strategy(search_, Strategy::kTable);
 	hnsw::prepare_table_search(index_);
 	sought_ = search_exactly(search_, sought_, index_);
 }

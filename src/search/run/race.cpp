@@ -98,9 +98,13 @@ bool Race::is_spent(const candidates::Effort &effort)
 	const Situation &situation = chooser.situation();
 	if (lacks_keys_ && !search_.bitmap.lists->lacks_keys()) {
 		lacks_keys_ = false;
+		if (std::isfinite(search_.bitmap.budget)) /* the same budget now goes farther */
+			search_.bitmap.budget = 0;
 		const BitmapSize size = size_of_bitmap(search_);
 		chooser.learn_keys(table_costs(), size.members, size.work_per_member());
 	}
+	if (is_exact(search_.strategy))
+		return !chooser.lets_measure(work(situation.index, situation.table.fetch));
 	const double uncounted = static_cast<double>(effort.uncounted_nodes) * situation.index.per.node;
 	const double found = effort.is_ending ? HUGE_VAL : effort.found;
 	if (yields_before(uncounted) || !chooser.lets_walk(work(situation.index, situation.table.fetch) + uncounted, found))
@@ -169,8 +173,12 @@ std::optional<Listing> Race::list(double budget)
 	if (bitmap.members == nullptr)
 		return std::nullopt;
 	bitmap.last_count = bitmap.members->count(chooser.known().rows / chooser.known().pages);
-	return Listing{bitmap.last_count, bitmap.pages, bitmap.members->lossy_pages > 0, bitmap.has_whole_filter,
-				   !std::isinf(bitmap.budget)};
+	return Listing{.members = bitmap.last_count,
+				   .pages = bitmap.pages,
+				   .is_lossy = bitmap.members->lossy_pages > 0,
+				   .has_whole_filter = bitmap.has_whole_filter,
+				   .may_shrink = !std::isinf(bitmap.budget),
+				   .needs_recheck = bitmap.members->recheck.count() > 0 || search_.plan.rest == search_.plan.quals};
 }
 
 /* As FilteredTable::draw_row(). */
