@@ -127,6 +127,18 @@ void DiskGuard::claim(uint64_t bytes, uint64_t reusable)
 	claimed_ += bytes;
 }
 
+/* Several steps may be on their way, of this write and of others. */
+uint64_t DiskGuard::fitting_step(uint64_t reusable)
+{
+	constexpr uint64_t kSteps = 4, kLeastStep = 64 << 10;
+	const std::lock_guard lock(mutex_);
+	const DiskSpace disk = DiskSpace::at(storage_);
+	const auto beyond = [](uint64_t room, uint64_t kept) { return room - std::min(room, kept); };
+	const uint64_t for_log = beyond(room_of(disk), disk.headroom() / 2);
+	const uint64_t for_all = beyond(room_of(disk) + reusable, disk.headroom()) / kCopiesOfData;
+	return disk.total > 0 ? std::max(std::min(for_log, for_all) / kSteps, kLeastStep) : 0;
+}
+
 void DiskGuard::begin_growth(int backend)
 {
 	const std::lock_guard lock(growing_mutex_);
@@ -315,6 +327,11 @@ RoomClaim::~RoomClaim()
 {
 	if (the_guard)
 		the_guard->end_claim(bytes_);
+}
+
+uint64_t fitting_step_bytes(uint64_t collection)
+{
+	return the_guard ? the_guard->fitting_step(the_guard->reusable().of(collection)) : 0;
 }
 
 void begin_growth(int backend)

@@ -46,6 +46,7 @@ public:
 
 	/* See disk_room.h. */
 	void claim(uint64_t bytes, uint64_t reusable);
+	uint64_t fitting_step(uint64_t reusable);
 	ReusableSpace &reusable() { return reusable_; }
 	void set_quota(uint8_t percent);
 	void end_claim(uint64_t bytes) { claimed_ -= bytes; }

@@ -41,6 +41,9 @@ private:
 	const scheduling::AddsRows adds_rows_;
 };
 
+/* The new data in one step of a long write, so that its steps can use all room. It is 0 without a guard. */
+uint64_t fitting_step_bytes(uint64_t collection);
+
 /* The pool names each backend that it lends to a thread which adds rows. No cancel arrives after the second call. */
 void begin_growth(int backend);
 void end_growth(int backend);

@@ -43,11 +43,11 @@ FROM ({}) AS shard, LATERAL (SELECT bool_or(100 * pg_stat_get_dead_tuples(file) 
 	FROM unnest(ARRAY[oid, toast]) AS file WHERE file = oid OR pg_stat_get_live_tuples(file) > 0) AS counts (has_dead)
 WHERE has_dead OR pg_stat_get_tuples_inserted(oid) + pg_stat_get_analyze_count(oid) = 0 AND pg_relation_size(oid) > 0)";
 
-/* A vacuum writes a log before it frees anything. */
+/* A vacuum writes a log before it frees anything. The brake of wal_brake.h keeps that short. */
 bool has_room_to_vacuum()
 {
 	const DiskSpace disk = guarded_disk();
-	return disk.free >= disk.headroom() / 2;
+	return disk.free >= disk.headroom() / 8;
 }
 
 } /* namespace */

@@ -90,7 +90,8 @@ void WalBrake::shorten_log()
 	server_.keep_wal(KeptWal::kForSlots);
 	if (!stays)
 		return;
-	spdlog::warn("the disk is full and the WAL cannot be removed, so statements are cancelled; check archive_command");
+	spdlog::warn("the disk is full and the WAL cannot be removed, so statements are cancelled; check archive_command, "
+				 "and whether ALTER SYSTEM has set wal_keep_size or max_slot_wal_keep_size");
 	note_disk_shortage();
 	run_while_paused(kCancelStatements);
 }

@@ -130,6 +130,7 @@ std::string encode_reply(const replica::Reply &reply)
 	message.set_backlog(reply.status.backlog);
 	message.set_is_copying(reply.status.is_copying);
 	message.set_wanted(reply.status.wanted);
+	message.set_patch_room(reply.status.patch_room);
 	message.set_token(reply.token);
 	message.set_over_quota(reply.over_quota);
 	message.set_standing(static_cast<uint32_t>(reply.standing));
@@ -144,6 +145,7 @@ replica::Reply decode_reply(std::string_view bytes)
 	auto message = parsed<pb::Reply>(bytes);
 	replica::Status status{message.promised(), history_from(message.history()), message.backlog(), message.is_copying(),
 						   message.wanted()};
+	status.patch_room = message.patch_room();
 	require_of_message(message.standing() <= static_cast<uint32_t>(replica::Standing::kListening),
 					   "has an unknown standing");
 	return {std::move(status),

@@ -9,10 +9,11 @@ namespace vecext::replication {
 std::future<void> ReadAhead::begin(const replica::Call &call)
 {
 	const std::optional<replica::Status> &next = call.request.patch.leaves;
-	if (!next || call.must_complete)
+	if (!next || !call.patch_for || call.must_complete)
 		return {};
-	return std::async(std::launch::async, [this, peer = call.peer, epoch = call.request.epoch, status = *next] {
-		Ready ready{epoch, status, storage_.make_patch(status, replica::Acceptor::kStepBudget)};
+	const size_t budget = replica::Acceptor::step_budget(*call.patch_for);
+	return std::async(std::launch::async, [this, budget, peer = call.peer, epoch = call.request.epoch, status = *next] {
+		Ready ready{epoch, status, storage_.make_patch(status, budget)};
 		const std::lock_guard lock(mutex_);
 		ready_[peer] = std::move(ready);
 	});

@@ -95,6 +95,8 @@ replica::Status JournaledShard::status()
 {
 	replica::Status status;
 	classifying_errors([&] { status = journal_.status(); });
+	if (!status.is_whole())
+		status.patch_room = postgres::fitting_step_bytes(tables_.collection);
 	return status;
 }
 

@@ -7,6 +7,11 @@
 
 namespace vecext::replica {
 
+size_t Acceptor::step_budget(const Status &target)
+{
+	return target.patch_room > 0 ? std::min<size_t>(target.patch_room, kStepBudget) : kStepBudget;
+}
+
 Reply Acceptor::answer(const Request &request)
 {
 	const Status status = storage_.status();
@@ -51,7 +56,7 @@ std::optional<Failure> Acceptor::add_patch(Call *call, std::optional<Patch> read
 {
 	if (!call->patch_for)
 		return std::nullopt;
-	const size_t budget = call->must_complete ? kWholeBudget : kStepBudget;
+	const size_t budget = call->must_complete ? kWholeBudget : step_budget(*call->patch_for);
 	call->request.patch = ready ? *std::move(ready) : storage_.make_patch(*call->patch_for, budget);
 	/* The newer leader may have been repairing the rows that were just read. */
 	if (newest_ > call->request.epoch)

@@ -18,6 +18,8 @@ public:
 	/* Bytes of rows in a step of a repair, and in a patch that must make its target whole at once. */
 	static constexpr size_t kStepBudget = size_t{8} << 20, kWholeBudget = size_t{512} << 20;
 
+	static size_t step_budget(const Status &target);
+
 	/* `first_token` is random, so that no token of an earlier run is valid. */
 	Acceptor(Storage &storage, uint64_t first_token) : storage_(storage), token_(first_token) {}
 

@@ -38,6 +38,7 @@ struct Status {
 	std::string wanted{}; /* for make_patch(): the cursor, and the first ids of the backlog */
 	/* A leader sets this for make_patch() to rewrite a whole replica: "" at first, then Patch::rewrite_next. */
 	std::optional<std::string> rewrite_from{};
+	uint64_t patch_room = 0; /* the bytes that a step of its repair should have at most; 0: any */
 
 	bool is_whole() const { return backlog == 0 && !is_copying; }
 };

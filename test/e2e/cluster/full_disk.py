@@ -320,7 +320,8 @@ def test_deleting_points_ends_the_refusals(cluster, peers, has_quota, rounds):
     deletions_make_room(nodes, "configured limit" if has_quota else "disk is almost full", rounds)
 
 
-def test_deleting_points_brings_back_the_replica_that_was_full_first(cluster):
+@pytest.mark.parametrize(("percent_kept", "free_megabytes"), [(50, None), (84, None), (30, 9)])
+def test_deleting_points_brings_back_the_replica_that_was_full_first(cluster, percent_kept, free_megabytes):
     large, small = two_peers(cluster, 1024, 256)
     create(large, "large", shard_number=1, replication_factor=2, hnsw_config={"m": 0})
     tap.same(upsert(large, "large", 0).status, 200)
@@ -332,13 +333,18 @@ def test_deleting_points_brings_back_the_replica_that_was_full_first(cluster):
     while states(large, "large") == ["Active", "Active"]:
         tap.same(upsert(large, "large", batches).status, 200)
         batches += 1
-    kept = set(random.Random(int(os.environ.get("SEED", "1"))).sample(range(batches * BATCH), batches * BATCH // 2))
+    if free_megabytes:
+        small.psql("CHECKPOINT")
+        take_space(small, leaving=free_megabytes * MB)
+    draw = random.Random(int(os.environ.get("SEED", "1")))
+    kept = set(draw.sample(range(batches * BATCH), batches * BATCH * percent_kept // 100))
     large.post("/collections/large/points/delete?wait=true", {"points": list(set(range(batches * BATCH)) - kept)})
     wait_until(lambda: "has deleted its points" in small.log(), "room for the repair")
     tap.same(reader.communicate("SELECT count(*) FROM qdrant.large;")[0], f"{BATCH}\n", "an older snapshot")
     wait_until(lambda: states(large, "large") == ["Active", "Active"], "the repair")
     tap.same(set(map(int, small.psql("SELECT id FROM qdrant_storage.c1_s0").split())), kept)
-    create(small, "later", 1)
+    if percent_kept <= 50 and not free_megabytes:
+        create(small, "later", 1)
     never_crashed(small)
 
 
