@@ -19,8 +19,10 @@ public:
 	ListSearch(Arena arena, const SearchOptions &options, RowTest &test, SearchCounters &counters)
 		: arena_(arena), options_(options), test_(&test), counters_(&counters),
 		  depth_(std::max(2 * options.wanted, options.wanted + 20)),
-		  deviations_(static_cast<float>(std::min(1.07 + 0.31 * std::log(options.effort), 6.0)))
+		  deviations_(static_cast<float>(std::min(1.07 + 0.31 * std::log(options.effort), 6.0))),
+		  range_(options.max_distance)
 	{
+		passed_bounds_.init(arena, 0);
 		fresh_.init(arena, 0);
 		kept_.init(arena, 0);
 		leaders_.init(arena, 0);
@@ -179,7 +181,26 @@ private:
 		return leaders_.size() < depth_ || all_missing * options_.effort > static_cast<double>(depth_) ? best : nullptr;
 	}
 
-	bool is_likely_beyond(const NearEntry &entry) const { return entry.estimate(deviations_) > options_.max_distance; }
+	bool is_likely_beyond(const NearEntry &entry) const { return entry.estimate(deviations_) > range_; }
+
+	/* If few rows pass, the further leaders would lie far behind the rows wanted, and each would take many tests. So
+	 * the upper bounds of those rows end the scan as a range does. */
+	void note_test(const NearEntry &entry, bool has_passed)
+	{
+		constexpr uint64_t kTestsPerPass = 20;
+		tests_++;
+		if (has_passed) {
+			passes_++;
+			passed_bounds_.push_back(entry.upper);
+			std::ranges::push_heap(passed_bounds_);
+			if (passed_bounds_.size() > options_.wanted) {
+				std::ranges::pop_heap(passed_bounds_);
+				passed_bounds_.pop_back();
+			}
+		}
+		if (passes_ >= options_.wanted && tests_ > kTestsPerPass * std::max(passes_, depth_))
+			range_ = std::min(range_, passed_bounds_[0]);
+	}
 
 	/* Entries beyond the range lead by the middle of estimate and upper bound. The first lists have the least errors. So
 	 * by upper bounds, their entries would stay and end the scan early. By estimates, luck would keep it going. */
@@ -228,9 +249,12 @@ private:
 		if (needs_code && !entry.is_fine && !is_likely_beyond(entry) && (!refine(entry) || !(rank_of(entry) < limit())))
 			return status_.is_ok();
 		if (FoundRow found = {}; options_.care != Care::kNone && !is_likely_beyond(entry)) {
-			if (!find_live_row(entry, found) || !test_->may_pass(found.row) || !test_->passes(found.row, found.place))
+			if (!find_live_row(entry, found) || !test_->may_pass(found.row))
 				return false;
-			entry.has_passed = true;
+			entry.has_passed = test_->passes(found.row, found.place);
+			note_test(entry, entry.has_passed);
+			if (!entry.has_passed)
+				return false;
 		}
 		if (leaders_.size() == depth_) {
 			std::pop_heap(leaders_.begin(), leaders_.end());
@@ -329,6 +353,9 @@ private:
 	SearchCounters *counters_;
 	uint64_t depth_; /* the number of leaders */
 	float deviations_;
+	float range_; /* no row beyond it is likely to be wanted */
+	uint64_t tests_ = 0, passes_ = 0;
+	ArenaVector<float> passed_bounds_; /* the least upper ones of the rows wanted, a heap with the greatest on top */
 	Status status_;
 	SegmentScan *segments_[kMostSearchedSegments] = {};
 	uint8_t segment_count_ = 0;

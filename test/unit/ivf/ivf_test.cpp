@@ -75,6 +75,26 @@ TEST(Ivf, FindsTheFewMatchesInARangeWheneverItsBitmapComes)
 	}
 }
 
+TEST(Ivf, TestsFewRowsBehindThoseWantedIfFewPass)
+{
+	constexpr uint32_t kRowsPerMatch = 200;
+	std::vector<Values> rows = draw_vectors(20000, 96, 200, 1);
+	const std::vector<Values> queries = take_queries(rows);
+	DenseRows index(Metric::kCosine, rows);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	index.filter = [](uint32_t row) { return row % kRowsPerMatch == 0; };
+	EXPECT_GE(recall_of(index, queries, {.wanted = 10, .effort = 30, .care = Care::kRows}), 0.98);
+	uint64_t tests = 0;
+	index.filter = [&](uint32_t row) {
+		tests++;
+		return row % kRowsPerMatch == 0;
+	};
+	std::vector<double> found;
+	for (const Values &query : queries)
+		ASSERT_TRUE(index.search(query, {.wanted = 2, .care = Care::kRows}, found).is_ok());
+	EXPECT_LT(tests / queries.size(), 15 * kRowsPerMatch) << "22 leaders that pass would take more";
+}
+
 /* The lengths are log-normal, and span a factor of a thousand. */
 TEST(Ivf, ReachesItsRecallOnRowsOfVeryUnequalLengths)
 {
