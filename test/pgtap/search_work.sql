@@ -31,6 +31,7 @@ BEGIN
 END $$;
 CREATE FUNCTION rows_checked(statement text) RETURNS int
 	RETURN jsonb_path_query_first(plan_of(statement), 'strict $.**."Rows Checked"')::int;
+CREATE FUNCTION planned_cost(statement text) RETURNS numeric RETURN (plan_of(statement) #> '{0,Plan,Total Cost}')::numeric;
 -- By all scans of an index, or all sequential scans of a table.
 CREATE FUNCTION rows_read(statement text, relation text) RETURNS numeric BEGIN ATOMIC
 	SELECT coalesce(sum(((scan->'Actual Rows')::numeric + coalesce(scan->'Rows Removed by Filter', '0')::numeric)
@@ -89,6 +90,14 @@ SET ROLE pg_monitor;
 SELECT cmp_ok(rows_read(format(:'latest', 0.25), 'folder'), '<', 5000.0, 'the few rows within a bound look their keys up');
 SELECT results_eq(format(:'latest', 2), 'SELECT id FROM page ORDER BY id DESC LIMIT 10', 'the other order still wins under a loose bound');
 SELECT cmp_ok(rows_read(format(:'latest', 2), 'page_id_idx'), '>=', 10.0, 'by its index');
+RESET ROLE;
+ALTER POLICY own ON page USING (EXISTS (SELECT FROM folder f WHERE f.id = folder AND md5(title) < 'a'));
+SET ROLE pg_monitor;
+SET plan_cache_mode = force_generic_plan;
+PREPARE like_a_page (int, int) AS SELECT p.id FROM page x, page p WHERE x.id = $1 ORDER BY p.v <-> x.v LIMIT $2;
+SELECT cmp_ok(planned_cost('EXECUTE like_a_page (1, 10)'), '<', current_setting('jit_above_cost')::numeric,
+	'a dear policy and an unknown limit do not have a search in a join compiled');
+RESET plan_cache_mode;
 RESET ROLE;
 
 DROP INDEX graph;

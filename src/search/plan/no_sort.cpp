@@ -169,7 +169,7 @@ struct OrderedInput {
  * the search can turn to, and no guess makes them cost as much as compiling the statement. */
 void leave_no_rival(PlannerInfo *root, RelOptInfo *rel, Path *search)
 {
-	constexpr double kMostOperators = 1e6, kRowsForLookups = 10000;
+	constexpr double kMostOperators = 1e6, kRowsForLookups = 10000, kMostInJoin = 16;
 	goal_of_path(search).has_no_rival = true;
 	const Cost scan = cheapest_unordered(root, rel), most = std::min(scan, kMostOperators * cpu_operator_cost);
 	const double wanted = std::min(likely_rows_wanted(root), std::max(rel->tuples, kRowsForLookups));
@@ -182,7 +182,7 @@ void leave_no_rival(PlannerInfo *root, RelOptInfo *rel, Path *search)
 	search->startup_cost = std::min(search->startup_cost, most / 2);
 	search->total_cost = 2 * search->startup_cost + std::min(run, most / 2) * times;
 	if (has_joins(root) && scan < disable_cost) /* a sort of the join must not read all rows through the search */
-		search->total_cost = std::max(search->total_cost, 2 * scan);
+		search->total_cost = std::max(search->total_cost, std::min(2 * scan, kMostInJoin * most * times));
 }
 
 void offer_searches(PlannerInfo *root, RelOptInfo *rel, const List *paths)
