@@ -29,6 +29,9 @@ namespace vecext::search {
 
 namespace {
 
+/* It marks a query of keys in stmt_location, which only a whole statement uses. */
+constexpr int kQueryOfKeys = -3;
+
 struct KeyJoin {
 	Expr *own = nullptr, *key = nullptr;
 	const RelOptInfo *other = nullptr; /* the table of `key` */
@@ -92,6 +95,7 @@ Query *query_of_keys(const PlannerInfo *root, const RelOptInfo *other, Expr *key
 	reference->rtindex = 1;
 	Query *query = makeNode(Query);
 	query->commandType = CMD_SELECT;
+	query->stmt_location = kQueryOfKeys;
 	query->rtable = list_make1(table);
 	pg::share_privileges(root->parse, query);
 	Expr *conditions = make_ands_explicit(list_concat(extract_actual_clauses(other->baserestrictinfo, false), further));
@@ -233,6 +237,22 @@ JoinKeys join_keys(PlannerInfo *root, const RelOptInfo *rel, Relids outer)
 		keys.conditions = lappend(keys.conditions, condition);
 	}
 	return keys;
+}
+
+/* Each search reads these pages, so they are likely to be cached. With the default random_page_cost, PostgreSQL would
+ * rather scan a whole table than look up the partners of a few rows. */
+void discount_lookups_of_keys(const PlannerInfo *root, RelOptInfo *rel)
+{
+	if (root->parse->stmt_location != kQueryOfKeys || rel->pages > static_cast<BlockNumber>(NBuffers) ||
+		random_page_cost <= seq_page_cost)
+		return;
+	const double factor = seq_page_cost / random_page_cost;
+	ListCell *cell = nullptr;
+	foreach (cell, rel->pathlist)
+		if (auto *path = static_cast<Path *>(lfirst(cell)); path->param_info != nullptr) {
+			path->startup_cost *= factor;
+			path->total_cost *= factor;
+		}
 }
 
 /* Leakproof conditions may be tested in any order, and none of them is an approximate search. Without policies, no

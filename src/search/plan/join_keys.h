@@ -20,6 +20,9 @@ struct JoinKeys {
 /* The search runs for each row of the `outer` relations, so it has the conditions of those joins already. */
 JoinKeys join_keys(PlannerInfo *root, const RelOptInfo *rel, Relids outer);
 
+/* Call it when the paths of any table are complete. */
+void discount_lookups_of_keys(const PlannerInfo *root, RelOptInfo *rel);
+
 /* Whether array_of_keys() can read the table a second time. */
 bool can_list_keys(const PlannerInfo *root, const RelOptInfo *other);
 

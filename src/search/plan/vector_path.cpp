@@ -418,6 +418,7 @@ void add_search_paths(PlannerInfo *root, RelOptInfo *rel, RangeTblEntry *rte)
 		keep_order_of_search(root, rel);
 	if (!is_plain_table(rel, rte) || IS_DUMMY_REL(rel))
 		return;
+	discount_lookups_of_keys(root, rel);
 	add_id_paths(root, rel);
 	add_shared_paths(root, rel);
 	add_count_paths(root, rel);
