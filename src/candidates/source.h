@@ -63,6 +63,7 @@ struct Effort {
 	uint64 rejected = 0;        /* rows that it has not given because they failed */
 	uint64 uncounted_nodes = 0; /* that it has not added to SearchStats yet */
 	bool is_ending = false;     /* it has all its candidates, and only measures them */
+	double progress = 0;        /* of the rows within a bound, the estimated share that it has passed; 0 if unknown */
 };
 
 /* A caller can stop between any two batches. A source whose batch has no bounded cost asks this on the way. The

@@ -26,6 +26,12 @@ bool RecentReads::any()
 	return effective_io_concurrency > 0;
 }
 
+int64 buffers_used()
+{
+	return pgBufferUsage.shared_blks_hit + pgBufferUsage.shared_blks_read + pgBufferUsage.local_blks_hit +
+		   pgBufferUsage.local_blks_read;
+}
+
 BufferAccessStrategy read_ring()
 {
 	static BufferAccessStrategy ring = nullptr;

@@ -24,6 +24,9 @@ private:
 	uint32 calls_left_ = 0;
 };
 
+/* How often this backend has asked for a page. */
+int64 buffers_used();
+
 /* A ring of buffers for pages that are seldom needed again in time, so that they do not evict an index.
  * The backend keeps it for its life. */
 BufferAccessStrategy read_ring();

@@ -129,6 +129,18 @@ TEST(Chooser, LetsMembersFailForAboutTheCostOfReadingThemInOrder)
 	}
 }
 
+TEST(Chooser, LetsAWalkEndThatHasNearlyReachedItsBound)
+{
+	for (const double progress : {0.0, 0.1, 0.9}) {
+		ImaginedSearch search;
+		search.members = search.matches = 20000;
+		search.situation.narrowed = true;
+		Chooser chooser({10, 0, 0, search.rows, search.pages(), search.rows, 50, 20000, 20000, 1}, search);
+		chooser.begin(search.situation, 0);
+		EXPECT_EQ(chooser.lets_walk(4e6, 0, progress), progress > 0.5) << progress;
+	}
+}
+
 TEST(Chooser, CostsASmallFactorWhateverTheEstimates)
 {
 	constexpr int kSearches = 20000;

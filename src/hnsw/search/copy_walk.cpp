@@ -135,6 +135,19 @@ candidates::BatchEnd CopyWalk::settled() const
 	return {.quota = rows_up_to_rank(search_->found, rank)};
 }
 
+/* The logarithm of the rank grows at most linearly with the distance, except at the edge of another cluster. */
+double CopyWalk::progress()
+{
+	constexpr uint32 kGrowth = 4;
+	const double range = search_->progress.wants.range;
+	if (is_lean_ || is_last_ || std::isinf(range))
+		return 0;
+	if (horizon_ > range)
+		return 1;
+	const double step = horizon_ - bound_at_rank(std::max(rank_ / kGrowth, 1U));
+	return step > 0 ? std::pow(kGrowth, (horizon_ - range) / step) : 0;
+}
+
 float CopyWalk::score_on_page(void *state, uint32 node, uint32 next)
 {
 	auto &walk = *static_cast<CopyWalk *>(state);

@@ -28,6 +28,8 @@ public:
 	/* Twins that wait for a later round lie no nearer, though they may lie within the horizon. */
 	float waiting_twins() const { return waiting_twins_; }
 	uint32 rank() const { return rank_; }
+	/* See Effort::progress. */
+	double progress();
 	/* Nodes whose only row has failed the filter. */
 	uint32 rejected() const { return rejected_; }
 	std::span<const packed::Measured> measured() { return walk_.measured(); }

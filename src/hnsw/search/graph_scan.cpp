@@ -76,6 +76,7 @@ public:
 		pg::check_snapshot_age(search_->reader.index, kMetaBlock, search_->table->snapshot);
 		publish_counters(search_, search_->layer.counters);
 		effort.rejected = is_in_copy() ? copy_.rejected() : 0;
+		effort.progress = is_in_copy() ? copy_.progress() : 0;
 		drop_duplicates(found_);
 		batch.reserve(batch.size() + found_.rows.size() - found_.given);
 		for (; found_.given < found_.rows.size(); found_.given++)

@@ -1,10 +1,13 @@
 /*
  * sources.cpp: see sources.h. The constants are rounded from profiles of the benchmarks.
  */
+#include <algorithm>
 #include <cmath>
+#include <span>
 
 #include "inverted/search/sources.h"
 
+#include "inverted/access_method.h"
 #include "inverted/search/max_sim_search.h"
 #include "types/vecquery.h"
 
@@ -39,6 +42,31 @@ candidates::IndexCosts costs_of_max_sim(double entries, double k)
 }
 
 } /* namespace */
+
+bool is_inverted(Relation index)
+{
+	return index->rd_indam->ambuild == inverted_build;
+}
+
+std::optional<double> share_of_scan(IndexScanDesc scan)
+{
+	if (!is_inverted(scan->indexRelation))
+		return std::nullopt;
+	MemoryContext scratch = AllocSetContextCreate(CurrentMemoryContext, "inverted estimate", ALLOCSET_DEFAULT_SIZES);
+	MemoryContext caller = MemoryContextSwitchTo(scratch);
+	std::optional<double> least;
+	for (const ScanKeyData &key : std::span(scan->keyData, scan->numberOfKeys)) {
+		const bool is_null = (key.sk_flags & SK_ISNULL) != 0;
+		const postings::Condition *condition =
+			is_null ? nullptr : overlap_condition(scan->indexRelation, key.sk_argument);
+		if (const double share = condition != nullptr ? matching_share(scan->indexRelation, *condition) : -1;
+			share >= 0)
+			least = std::min(share, least.value_or(1));
+	}
+	MemoryContextSwitchTo(caller);
+	MemoryContextDelete(scratch);
+	return least;
+}
 
 candidates::IndexCosts postings_costs(const CandidateStream &stream, double k, double passed)
 {

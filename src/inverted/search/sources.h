@@ -3,6 +3,8 @@
  */
 #pragma once
 
+#include <optional>
+
 #include "candidates/index_costs.h"
 #include "inverted/pages/options.h"
 #include "inverted/search/matching_rows.h"
@@ -11,6 +13,12 @@
 #include "inverted/search/shortlist_search.h"
 
 namespace vecext::inverted {
+
+bool is_inverted(Relation index);
+
+/* The estimated share of the index's entries that pass the keys of a scan. Empty if the index is of another method, or
+ * cannot tell. */
+std::optional<double> share_of_scan(IndexScanDesc scan);
 
 /* Each is for a search of `k` rows. The first pass over postings is to find `passed` rows. */
 candidates::IndexCosts postings_costs(const CandidateStream &stream, double k, double passed);

@@ -61,7 +61,7 @@ double Chooser::expected_walk(bool is_steered) const
 }
 
 /* A walk that is overdue is expected to go on for twice its delay. One that has its matches only looks for nearer ones. */
-double Chooser::rest_of_walk() const
+double Chooser::rest_to_matches() const
 {
 	constexpr double kMetPerNeeded = 2.5, kLeastRest = 0.5;
 	if (found_ >= situation_.index.needed)
@@ -71,6 +71,11 @@ double Chooser::rest_of_walk() const
 	if (found_ >= kTellingHits)
 		total = std::min(total, spent * situation_.index.needed / found_);
 	return std::max(total - spent, 2 * (spent - total));
+}
+
+double Chooser::rest_of_walk() const
+{
+	return std::min(rest_to_matches(), progress_ > 0 ? (spent_ - unsteered_) * (1 / progress_ - 1) : HUGE_VAL);
 }
 
 double Chooser::listing_cost() const
@@ -285,7 +290,7 @@ void Chooser::begin(const Situation &situation, double work)
 {
 	situation_ = situation;
 	work_before_ = work;
-	spent_ = found_ = unsteered_ = 0;
+	spent_ = found_ = progress_ = unsteered_ = 0;
 	next_turn_ = is_forced() ? HUGE_VAL : shortest_walk();
 	if (is_exact(strategy_) || situation.exact_only)
 		return give_up();
@@ -304,12 +309,13 @@ void Chooser::begin(const Situation &situation, double work)
 		take_turn();
 }
 
-bool Chooser::lets_walk(double work, double found)
+bool Chooser::lets_walk(double work, double found, double progress)
 {
 	constexpr double kGrowth = 1.25;
 	assert(work >= 0 && found >= 0);
 	spent_ = work - work_before_;
 	found_ = found;
+	progress_ = progress;
 	if (spent_ < next_turn_ || is_exact(strategy_))
 		return !is_exact(strategy_);
 	next_turn_ = kGrowth * spent_;

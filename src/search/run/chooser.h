@@ -136,9 +136,9 @@ public:
 
 	/* Chooses for a search from the nearest row. An exact strategy stays chosen. `work` counts since the query began. */
 	void begin(const Situation &situation, double work);
-	/* Gives the table its turn. `found` are the walk's matches, or infinite if it seeks no more. False if the walk
-	 * must stop for strategy(). */
-	bool lets_walk(double work, double found);
+	/* Gives the table its turn. `found` are the walk's matches, or infinite if it seeks no more. `progress` is its
+	 * share of the way to a bound, or 0. False if the walk must stop for strategy(). */
+	bool lets_walk(double work, double found, double progress = 0);
 	/* The same for an exact strategy that reads its members in the order of their bounds. It reads most of them if few
 	 * match. False if it must read them in the order of the table instead, which may be from a smaller bitmap. */
 	bool lets_measure(double work);
@@ -166,6 +166,7 @@ private:
 	double walk_cost(double share, double tested) const;
 	double shortest_walk() const;
 	double expected_walk(bool is_steered) const;
+	double rest_to_matches() const;
 	double rest_of_walk() const;
 	double listed_row() const { return known_.listing * TableCosts::kListedRow; }
 	double member_cost() const;
@@ -189,7 +190,7 @@ private:
 	Strategy strategy_ = Strategy::kGraph;
 
 	double work_before_ = 0; /* when the walk began */
-	double spent_ = 0, found_ = 0;
+	double spent_ = 0, found_ = 0, progress_ = 0;
 	double unsteered_ = 0; /* of spent_, what an earlier bitmap would have saved */
 	double next_turn_ = 0; /* a value of spent_ */
 	double work_before_measuring_ = -1;

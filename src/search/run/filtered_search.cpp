@@ -240,7 +240,8 @@ candidates::Stop take_rows(FilteredSearch &search, candidates::Demand demand, ui
 			break;
 		if (rescorer.stop() != candidates::Stop::kNone)
 			return rescorer.stop();
-		if (budget != nullptr && budget->is_spent({.found = static_cast<uint32>(search.found)}))
+		if (budget != nullptr && budget->is_spent({.found = static_cast<uint32>(search.found),
+												   .progress = rescorer.source()->effort.progress}))
 			return candidates::Stop::kOverBudget;
 		demand.found = search.found;
 		rescorer.resume(demand);

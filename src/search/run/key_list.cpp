@@ -21,6 +21,8 @@ extern "C" {
 #include "utils/memutils.h"
 }
 
+#include "pg/read_ahead.h"
+
 namespace vecext::search {
 
 struct FetchedKeys {
@@ -252,8 +254,7 @@ double KeyList::work_so_far() const
 		const auto *counts = static_cast<const Instrumentation *>(lfirst(cell));
 		rows += counts->ntuples + counts->tuplecount + counts->nfiltered1 + counts->nfiltered2;
 	}
-	const int64 buffers = pgBufferUsage.shared_blks_hit + pgBufferUsage.shared_blks_read + pgBufferUsage.local_blks_hit;
-	return rows / kRowsPerLookup + static_cast<double>(buffers) / kBuffersPerLookup;
+	return rows / kRowsPerLookup + static_cast<double>(pg::buffers_used()) / kBuffersPerLookup;
 }
 
 /* The planner knows only the average key. One key may have thousands of rows, and most candidates may have it. */
@@ -293,7 +294,10 @@ double KeyList::share(double key_share, const ExpectedRows &rows)
 	returned_ = std::max(returned_, rows.returned);
 	key_share_ = key_share;
 	if (fetched_->limit == 0 && lookup_ != nullptr) {
-		const double expected = std::min(rows.tested, rows.wanted / std::min(length() * key_share, 1.0)) / 2;
+		constexpr double kMostPerReturned = 8; /* more are wanted only if a join drops rows */
+		const bool is_joined = lets_all_pass_ || rows.returned == 0;
+		const double wanted = is_joined ? rows.wanted : std::min(rows.wanted, kMostPerReturned * rows.returned);
+		const double expected = std::min(rows.tested, wanted / std::min(length() * key_share, 1.0)) / 2;
 		const bool waits = rows.tries_lookups && !lets_all_pass_;
 		expected_ = waits ? expected : expected_;
 		fetch_within(waits ? 0 : expected);

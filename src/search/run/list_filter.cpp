@@ -16,6 +16,7 @@ extern "C" {
 }
 
 #include "candidates/source.h"
+#include "inverted/search/sources.h"
 #include "search/run/custom_node.h"
 #include "search/run/row_test.h"
 
@@ -342,8 +343,9 @@ BitmapSize ListFilter::size_of(PlanState *bitmap, double rows) const
 			if (lfirst(cell) != nullptr && filter_node_at(cell).keys != nullptr)
 				correct_size(filter_node_at(cell), scan_->ps_ExprContext, rows, &size);
 		size.members = std::min(size.members, 1.0);
-		const bool is_btree = castNode(BitmapIndexScanState, bitmap)->biss_RelationDesc->rd_rel->relam == BTREE_AM_OID;
-		size.work = size.members * (is_btree ? 1 : kRowsPerHashed) + size.keys * kRowsPerKey;
+		Relation index = castNode(BitmapIndexScanState, bitmap)->biss_RelationDesc;
+		const bool is_listed = index->rd_rel->relam == BTREE_AM_OID || inverted::is_inverted(index);
+		size.work = size.members * (is_listed ? 1 : kRowsPerHashed) + size.keys * kRowsPerKey;
 		return size;
 	}
 	check_stack_depth();

@@ -13,10 +13,12 @@ extern "C" {
 #include "access/relscan.h"
 #include "catalog/pg_am_d.h"
 #include "executor/executor.h"
+#include "executor/instrument.h"
 #include "miscadmin.h"
 #include "utils/rel.h"
 }
 
+#include "inverted/search/sources.h"
 #include "pg/storage/btree_lookup.h"
 
 namespace vecext::search {
@@ -49,12 +51,15 @@ void sort_row_keys(ArenaVector<pg::Row> &keys)
 	pfree(sorted.begin());
 }
 
-/* The rows that a B-tree has given for this query. */
+/* The rows that a B-tree or an inverted index has given for this query. */
 struct ListedScan {
 	BitmapIndexScanState *node;
 	ArenaVector<pg::Row> rows; /* ascending once it has ended */
 	bool is_paused = false;    /* after those rows */
 	bool has_ended = false;
+	bool needs_recheck = false;
+	Sample sample = {};               /* of the table's rows, by the keys */
+	std::optional<double> share = {}; /* of those that pass, if the index can tell */
 
 	/* Until there are `most` rows. EXPLAIN gets the figures of MultiExecProcNode(). */
 	void read(Relation table, double most)
@@ -76,6 +81,7 @@ struct ListedScan {
 			is_paused = true;
 			if (!has_ended)
 				rows.push_back(pg::row_at(*tid));
+			needs_recheck |= !has_ended && scan->xs_recheck;
 		}
 		scan->heapRelation = nullptr;
 		if (node->ss.ps.instrument != nullptr)
@@ -114,11 +120,14 @@ bool probe_passes_keys(BitmapIndexScanState *node, FilteredTable &table)
 
 /* Budgets are in rows of a B-tree. */
 struct BitmapReader {
+	static constexpr double kRowsPerLookup = 40;
+
 	/* The rows of a plan. */
 	struct Part {
-		double count;                     /* at most, or an estimate */
+		double count;                     /* at most */
 		TIDBitmap *bitmap;                /* null: they are listed */
 		ArenaVector<pg::Row> listed = {}; /* ascending */
+		bool needs_recheck = false;       /* of the listed rows */
 
 		double work() const { return count * (bitmap != nullptr ? kRowsPerHashed : 1); }
 	};
@@ -131,15 +140,14 @@ struct BitmapReader {
 	bool lacked_budget = false; /* for a part that might have been worth its cost */
 
 	/* Draws enough rows to tell whether there are more than `most`, unless that costs as much as those would. */
-	double sample_rows(BitmapIndexScanState *node, double expected, double most) const
+	double sample_rows(ListedScan &scan, double expected, double most) const
 	{
 		constexpr double kHitsAtMost = 3, kRowsPerDraw = 30, kLeastDraws = 16, kEnoughHits = 6;
 		const double draws = std::max(std::min(kHitsAtMost * table.rows / most, most / kRowsPerDraw), kLeastDraws);
-		Sample sample;
-		for (int i = 0; i < draws && sample.hits < kEnoughHits; i++)
+		for (auto i = static_cast<int>(scan.sample.drawn); i < draws && scan.sample.hits < kEnoughHits; i++)
 			if (search.table->draw_row(static_cast<BlockNumber>(table.pages)))
-				sample.add(probe_passes_keys(node, *search.table));
-		return sample.correct(expected, table.rows);
+				scan.sample.add(probe_passes_keys(scan.node, *search.table));
+		return scan.sample.correct(expected, table.rows);
 	}
 
 	/* Only a few scans are kept, because an OR may have thousands. */
@@ -165,16 +173,26 @@ struct BitmapReader {
 
 	static Part part_of(const ListedScan &scan)
 	{
-		Part part = {static_cast<double>(scan.rows.size()), nullptr, pg::new_vector<pg::Row>()};
+		Part part = {static_cast<double>(scan.rows.size()), nullptr, pg::new_vector<pg::Row>(), scan.needs_recheck};
 		part.listed.reserve(scan.rows.size() + 1); /* release() needs memory to free */
 		part.listed.resize(scan.rows.size());
 		std::ranges::copy(scan.rows, part.listed.begin());
 		return part;
 	}
 
+	/* Only its Instrumentation tells how many rows a scan has added. */
+	static Part hashed_part(PlanState *scan)
+	{
+		if (scan->instrument == nullptr)
+			scan->instrument = InstrAlloc(1, INSTRUMENT_ROWS, false);
+		const double before = scan->instrument->tuplecount;
+		auto *bitmap = reinterpret_cast<TIDBitmap *>(MultiExecProcNode(scan));
+		return {scan->instrument->tuplecount - before, bitmap};
+	}
+
 	std::optional<Part> read_scan(ListedScan &scan, double most)
 	{
-		constexpr double kRowsPerLookup = 40, kRowsWorthSample = 8000;
+		constexpr double kRowsWorthSample = 8000;
 		if (scan.has_ended)
 			return part_of(scan);
 		BitmapIndexScanState *node = scan.node;
@@ -185,15 +203,18 @@ struct BitmapReader {
 		if (!scan.is_paused)
 			ExecReScan(&node->ss.ps);
 		const bool can_stop = node->biss_RelationDesc->rd_rel->relam == BTREE_AM_OID && node->biss_NumArrayKeys == 0;
+		std::optional<double> &share = scan.share;
+		if (!share && node->biss_NumArrayKeys == 0) /* an empty array leaves the keys unset */
+			share = inverted::share_of_scan(node->biss_ScanDesc);
 		const bool needs_sample = can_stop ? expected > most && most > kRowsWorthSample
 										   : !search.query.spec.knows_values || expected * kRowsPerHashed > most;
-		if (needs_sample && most < table.rows * kRowsPerHashed && has_plain_keys(node)) {
-			expected = sample_rows(node, expected, most / kRowsPerHashed);
+		if (share || (needs_sample && most < table.rows * kRowsPerHashed && has_plain_keys(node))) {
+			expected = share ? *share * table.rows : sample_rows(scan, expected, most / kRowsPerHashed);
 			if (expected > most)
 				return std::nullopt;
 		}
-		if (can_stop && std::min(expected, most) < room)
-			scan.read(search.table->relation, std::min(most, room));
+		if ((can_stop || share) && std::min(expected, most) < room)
+			scan.read(search.table->relation, can_stop ? std::min(most, room) : room);
 		if (scan.has_ended)
 			return part_of(scan);
 		expected = std::max<double>(expected, scan.rows.size());
@@ -201,7 +222,7 @@ struct BitmapReader {
 			return std::nullopt;
 		if (std::exchange(scan.is_paused, false))
 			ExecReScan(&node->ss.ps);
-		return Part{expected, reinterpret_cast<TIDBitmap *>(MultiExecProcNode(&node->ss.ps))};
+		return hashed_part(&node->ss.ps);
 	}
 
 	static void release(Part part) { part.bitmap != nullptr ? tbm_free(part.bitmap) : pfree(part.listed.begin()); }
@@ -213,7 +234,7 @@ struct BitmapReader {
 		part.bitmap = tbm_create(int64{1024} * work_mem, nullptr);
 		for (const pg::Row row : part.listed) {
 			ItemPointerData tid = pg::tid_at(row);
-			tbm_add_tuples(part.bitmap, &tid, 1, false);
+			tbm_add_tuples(part.bitmap, &tid, 1, part.needs_recheck);
 		}
 		pfree(part.listed.begin());
 		return part.bitmap;
@@ -232,16 +253,18 @@ struct BitmapReader {
 										  : std::ranges::set_intersection(all.listed, part.listed, rows.begin()).out;
 			rows.resize(end - rows.begin());
 			release(all);
-			all = {static_cast<double>(rows.size()), nullptr, rows};
+			all = {static_cast<double>(rows.size()), nullptr, rows, all.needs_recheck || part.needs_recheck};
 		}
 		release(part);
 	}
 
-	/* It is never 0, because the estimate may be wrong. */
-	double rejected_share(PlanState *plan) const
+	/* The work on so many rows that a further part spares. It is never 0, because the estimate may be wrong. */
+	double worth_of(PlanState *plan, double rows) const
 	{
-		constexpr double kLeast = 0.05;
-		return std::max(1 - search.bitmap.lists->size_of(plan, search.query.estimates.rows).members, kLeast);
+		constexpr double kRowsPerRecheck = 12, kLeastRejected = 0.05;
+		const BitmapSize size = search.bitmap.lists->size_of(plan, search.query.estimates.rows);
+		return kRowsPerRecheck * rows * std::max(1 - size.members, kLeastRejected) +
+			   kRowsPerLookup * std::min(rows, size.fetch_cost);
 	}
 
 	std::optional<Part> unite(std::span<PlanState *> plans, double most)
@@ -259,7 +282,6 @@ struct BitmapReader {
 	/* It begins with the first part that fits the budget. Each other one must spare as much as it costs. */
 	std::optional<Part> intersect(std::span<PlanState *> plans, double most)
 	{
-		constexpr double kRowsPerRecheck = 12;
 		std::optional<Part> all;
 		const auto first =
 			std::ranges::find_if(plans, [&](PlanState *plan) { return (all = read(plan, most)).has_value(); });
@@ -267,7 +289,7 @@ struct BitmapReader {
 		for (size_t i = 0; all && i < plans.size(); i++) {
 			if (plans[i] == *first)
 				continue;
-			const double worth = kRowsPerRecheck * all->count * rejected_share(plans[i]), budget = 2 * most - spent;
+			const double worth = worth_of(plans[i], all->count), budget = 2 * most - spent;
 			std::optional<Part> part = read(plans[i], std::min(budget, worth));
 			spent += part ? part->work() : 0;
 			if (part)
@@ -302,7 +324,7 @@ struct BitmapReader {
 			/* VACUUM may have let a new row take the place of one that the scan had met. */
 			const std::span rows(part.listed.begin(), std::unique(part.listed.begin(), part.listed.end()));
 			result.rows.append(rows);
-			for (size_t i = 0; has_left_out && i < rows.size(); i++)
+			for (size_t i = 0; (has_left_out || part.needs_recheck) && i < rows.size(); i++)
 				if (i == 0 || pg::block_of(rows[i]) != pg::block_of(rows[i - 1]))
 					result.recheck.append(pg::row_at(pg::block_of(rows[i]), 0));
 			return;

@@ -107,7 +107,8 @@ bool Race::is_spent(const candidates::Effort &effort)
 		return !chooser.lets_measure(work(situation.index, situation.table.fetch));
 	const double uncounted = static_cast<double>(effort.uncounted_nodes) * situation.index.per.node;
 	const double found = effort.is_ending ? HUGE_VAL : effort.found;
-	if (yields_before(uncounted) || !chooser.lets_walk(work(situation.index, situation.table.fetch) + uncounted, found))
+	const double walked = work(situation.index, situation.table.fetch) + uncounted;
+	if (yields_before(uncounted) || !chooser.lets_walk(walked, found, effort.progress))
 		return true;
 	if (chooser.strategy() == Strategy::kSteered && search_.strategy == Strategy::kLazy) {
 		set_strategy(search_, Strategy::kSteered);

@@ -12,6 +12,7 @@ extern "C" {
 #include "utils/tuplestore.h"
 }
 
+#include "pg/read_ahead.h"
 #include "search/run/custom_node.h"
 #include "search/run/reorder.h"
 
@@ -89,14 +90,18 @@ struct BudgetedScan {
 
 TupleTableSlot *exec_within_budget(PlanState *node)
 {
+	constexpr double kSavedAtHand = 0.5; /* of a row's price, if it needs no other page than the last row */
 	auto *own = reinterpret_cast<BudgetedScan *>(std::exchange(node->qual, nullptr));
 	ProjectionInfo *projection = std::exchange(node->ps_ProjInfo, nullptr);
 	TupleTableSlot *row = nullptr;
 	for (;;) {
+		const int64 buffers = pg::buffers_used();
 		row = --own->rival->left >= 0 ? own->scan(node) : nullptr;
 		node->ps_ExprContext->ecxt_scantuple = row;
 		if (TupIsNull(row) || ExecQual(own->quals, node->ps_ExprContext))
 			break;
+		if (buffers == pg::buffers_used() && !own->rival->has_dear_filter)
+			own->rival->left += kSavedAtHand;
 		InstrCountFiltered1(node, 1);
 	}
 	node->qual = &own->in_place_of_quals;
