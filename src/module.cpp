@@ -44,6 +44,7 @@ extern "C" {
 #include "payload/read/listing.h"
 #include "payload/same_entries.h"
 #include "pg/application_path.h"
+#include "pg/pauses.h"
 #include "pg/settings.h"
 #include "pg/statement_memory.h"
 #include "pg/storage/hot_updates.h"
@@ -84,6 +85,7 @@ struct {
 	ExecutorRun_hook_type executor_run;
 	ExecutorEnd_hook_type executor_end;
 	object_access_hook_type object_access;
+	emit_log_hook_type log;
 	shmem_request_hook_type shmem_request;
 	shmem_startup_hook_type shmem_startup;
 } earlier_hooks;
@@ -252,6 +254,14 @@ workers::Milliseconds keep_huge_buffers()
 	return pg::convert_used_buffers() ? kPause : workers::kNoMoreWork;
 }
 
+void on_log(ErrorData *message)
+{
+	if (pg::pause_at_report(message))
+		message->output_to_server = false;
+	else if (earlier_hooks.log)
+		earlier_hooks.log(message);
+}
+
 void set_hooks()
 {
 	earlier_hooks.needs_calls = std::exchange(needs_fmgr_hook, on_needs_calls);
@@ -268,6 +278,7 @@ void set_hooks()
 	earlier_hooks.executor_end = std::exchange(ExecutorEnd_hook, on_executor_end);
 	earlier_hooks.object_access = std::exchange(object_access_hook, on_object_access);
 	if (process_shared_preload_libraries_in_progress) {
+		earlier_hooks.log = std::exchange(emit_log_hook, on_log);
 		earlier_hooks.shmem_request = std::exchange(shmem_request_hook, on_shmem_request);
 		earlier_hooks.shmem_startup = std::exchange(shmem_startup_hook, on_shmem_startup);
 	}

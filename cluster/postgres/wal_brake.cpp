@@ -3,6 +3,7 @@
  */
 #include "postgres/wal_brake.h"
 
+#include <fcntl.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -69,7 +70,8 @@ void WalBrake::look(const DiskSpace &disk)
 		return;
 	/* The lock belongs to the descriptor, since other threads open and close that folder. */
 	const files::Directory folder(data_ + "/" + kPauseFolder);
-	const struct flock lock = whole_file_lock(F_RDLCK);
+	struct flock lock = {};
+	lock.l_type = F_RDLCK;
 	files::checked(fcntl(folder.get(), F_OFD_SETLK, &lock), "lock", kPauseFolder);
 	pause_sessions();
 	if (connect())

@@ -7,12 +7,11 @@
  */
 #include "pg/pauses.h"
 
+#include <fcntl.h>
 #include <unistd.h>
 #include <utility>
 
 #include "vecext/session_pause.h"
-
-#include "pg/compat.h"
 
 extern "C" {
 #include "miscadmin.h"
@@ -27,7 +26,6 @@ namespace {
 
 constexpr long kPollMicroseconds = 2000;
 
-emit_log_hook_type next_log_hook = nullptr;
 volatile sig_atomic_t is_asked = false; /* the pending report is ours */
 volatile sig_atomic_t is_waiting = false;
 volatile sig_atomic_t hidden_level = 0; /* of log_min_messages, until the report begins */
@@ -47,7 +45,8 @@ void ask_for_report(int)
 
 bool is_locked(int folder)
 {
-	struct flock lock = whole_file_lock(F_WRLCK);
+	struct flock lock = {};
+	lock.l_type = F_WRLCK;
 	return fcntl(folder, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 }
 
@@ -73,7 +72,9 @@ bool is_from(const char *origin, const char *wanted)
 	return origin != nullptr && strcmp(origin, wanted) == 0;
 }
 
-void pause_at_report(ErrorData *message)
+} /* namespace */
+
+bool pause_at_report(const ErrorData *message)
 {
 	if (is_from(message->funcname, "ProcessLogMemoryContextInterrupt")) {
 		is_own_report = is_asked;
@@ -86,18 +87,11 @@ void pause_at_report(ErrorData *message)
 		is_asked = LogMemoryContextPending && is_asked;
 		is_waiting = false;
 	}
-	if (is_own_report && message->elevel == LOG_SERVER_ONLY && is_from(message->filename, "mcxt.c"))
-		message->output_to_server = false;
-	else if (next_log_hook != nullptr)
-		next_log_hook(message);
+	return is_own_report && message->elevel == LOG_SERVER_ONLY && is_from(message->filename, "mcxt.c");
 }
-
-} /* namespace */
 
 void obey_session_pauses()
 {
-	next_log_hook = emit_log_hook;
-	emit_log_hook = pause_at_report;
 	struct sigaction action = {};
 	action.sa_handler = ask_for_report;
 	action.sa_flags = SA_RESTART;

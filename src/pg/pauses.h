@@ -3,9 +3,14 @@
  */
 #pragma once
 
+#include "pg/compat.h"
+
 namespace vecext::pg {
 
-/* Call it in the postmaster, so that all its children inherit the handler. It sets emit_log_hook. */
+/* Call it in the postmaster, so that all its children inherit the handler. */
 void obey_session_pauses();
+
+/* For emit_log_hook. It may wait. True if the message only serves a pause, and must not be logged. */
+bool pause_at_report(const ErrorData *message);
 
 } /* namespace vecext::pg */
