@@ -217,7 +217,10 @@ void keep_order_of_search(PlannerInfo *root, RelOptInfo *rel)
 		return;
 	const Cost unordered = cheapest_unordered(root, rel);
 	const bool may_sort = IS_JOIN_REL(rel) && enable_sort && unordered < disable_cost;
-	const double joined = rel->rows;
+	/* This runs for each order of the inputs, and changes the rows. PostgreSQL leaves the tuples of a join at 0. */
+	if (IS_JOIN_REL(rel) && rel->tuples == 0)
+		rel->tuples = rel->rows;
+	const double joined = rel->tuples;
 	List *ordered = NIL;
 	ListCell *cell;
 	foreach (cell, rel->pathlist) {
