@@ -77,6 +77,17 @@ END $$;
 SELECT computes_once(condition) FROM unnest(ARRAY['shelf = counted(7)', 'shelf = counted(NULL)', 'counted(2) > shelf AND id % 2 = 0',
 	'shelf = counted(NULL) OR shelf = counted(1) AND body <> ''all w'' || counted(1)', 'ARRAY[shelf] && ARRAY[counted(3)]']) condition;
 
+SET app.own = 0;
+-- A statement may change a setting between two searches. day has an index, and shelf has none.
+SELECT results_eq(format($$SELECT t, ARRAY(SELECT DISTINCT %1$s FROM (SELECT * FROM page WHERE %1$s = %2$s AND t = t ORDER BY v <-> q() LIMIT 5) s)
+	FROM (SELECT t, set_config('app.own', t::text, true) FROM generate_series(1, 3) t) outside$$, own, operand),
+	'SELECT t, ARRAY[t] FROM generate_series(1, 3) t', format('%s = %s follows the setting', own, operand))
+FROM unnest('{day, shelf}'::text[]) own,
+	unnest(ARRAY[$$current_setting('app.own')::int$$, $$ANY (string_to_array(current_setting('app.own'), ',')::int[])$$]) operand;
+
+SELECT is(rows_read(format('SELECT p.id FROM page p JOIN folder f ON f.id = folder ORDER BY v <-> q() LIMIT %s', wanted), 'page'), 0.0,
+	format('a join that keeps all rows is searched for %s of them', wanted)) FROM unnest('{10, 300, 600, 1000}'::int[]) wanted;
+
 -- An exact strategy that follows the bounds turns to the order of the table if most members fail.
 SELECT results_eq(format(statement, ''), format(statement, 'OFFSET 0'), format('members that mostly fail: %s, %s rows', rest, wanted))
 FROM unnest(ARRAY['(v <-> q()) + 0 > 1', 'sin(id) > 0.999', 'folder IN (SELECT id FROM folder WHERE title LIKE ''0a%'')']) rest,

@@ -81,6 +81,14 @@ bool is_volatile(const PlannerInfo *root, Expr *expression)
 	return contain_volatile_functions(node) || has_volatile_subplan(node, root->glob);
 }
 
+bool may_change_settings(const PlannerInfo *root)
+{
+	for (; root != nullptr; root = root->parent_root)
+		if (is_volatile(root, reinterpret_cast<Expr *>(root->parse)))
+			return true;
+	return false;
+}
+
 bool has_parameter(const void *expression, ParamKind kind)
 {
 	return has_node(expression,

@@ -330,9 +330,9 @@ bool KeyList::comes_from(Expr *list) const
 	return equal(list_, without_relabeling(list));
 }
 
-void KeyList::forget_if_changed(const Bitmapset *changed_parameters)
+void KeyList::forget_if_changed(const Bitmapset *changed_parameters, bool is_unstable)
 {
-	if (!bms_overlap(parameters_, changed_parameters))
+	if (!is_unstable && !bms_overlap(parameters_, changed_parameters))
 		return;
 	if (fetched_->is_shared)
 		fetched_ = create_keys(parent_->state);

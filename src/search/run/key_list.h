@@ -49,7 +49,7 @@ public:
 	Datum array();
 
 	bool comes_from(Expr *list) const;
-	void forget_if_changed(const Bitmapset *changed_parameters);
+	void forget_if_changed(const Bitmapset *changed_parameters, bool is_unstable);
 
 private:
 	FetchedKeys *shared_keys() const;

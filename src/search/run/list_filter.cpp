@@ -242,7 +242,7 @@ FilterNode *ListFilter::compile(Expr *condition, const List *terms, int *next)
 		node->keys = candidates::create<KeyList>(castNode(ScalarArrayOpExpr, condition),
 												 static_cast<Expr *>(lsecond(encoded)), scan_);
 	else
-		node->test = init_row_test(list_make1(condition), scan_);
+		node->test = init_row_test(list_make1(condition), scan_, &rescans_);
 	terms_ = lappend(terms_, node);
 	return node;
 }
@@ -250,14 +250,14 @@ FilterNode *ListFilter::compile(Expr *condition, const List *terms, int *next)
 ExprState *ListFilter::prepare(List *quals) const
 {
 	if (is_empty() || quals == NIL)
-		return init_row_test(quals, scan_);
+		return init_row_test(quals, scan_, &rescans_);
 	auto *all = candidates::create<FilterNode>();
 	ListCell *cell;
 	foreach (cell, quals) {
 		FilterNode *node = node_for(quals_, lfirst(cell));
 		if (node == nullptr) {
 			node = candidates::create<FilterNode>();
-			node->test = init_row_test(list_make1(lfirst(cell)), scan_);
+			node->test = init_row_test(list_make1(lfirst(cell)), scan_, &rescans_);
 		}
 		all->branches = lappend(all->branches, node);
 	}
@@ -294,14 +294,15 @@ void ListFilter::tie_scans(PlanState *bitmap, const List *key_terms, int *next)
 	scans_ = lappend(scans_, scan);
 }
 
-bool ListFilter::rescan() const
+bool ListFilter::rescan(bool is_unstable)
 {
+	rescans_++;
 	ListCell *cell;
 	foreach (cell, terms_) {
 		FilterNode &term = filter_node_at(cell);
 		term.fixed.reset();
 		if (term.keys != nullptr)
-			term.keys->forget_if_changed(scan_->chgParam);
+			term.keys->forget_if_changed(scan_->chgParam, is_unstable);
 	}
 	bool withheld_keys = false;
 	foreach (cell, scans_)

@@ -69,8 +69,9 @@ public:
 	 * each of their index conditions from left to right, `key_terms` has the position of its source among the terms of
 	 * all quals, or kNoTerm. */
 	void supply_keys(const List *bitmaps, const List *key_terms);
-	/* True if a bitmap has left out keys because of a fixed term. That term may have changed. */
-	bool rescan() const;
+	/* True if a bitmap has left out keys because of a fixed term. That term may have changed. `is_unstable` says that
+	 * arrays may have changed without a parameter. */
+	bool rescan(bool is_unstable);
 	/* Whether a list is not wholly fetched yet. */
 	bool lacks_keys() const;
 	/* Then a test of a row would fetch a whole list, or let a row pass that a join will drop. */
@@ -93,6 +94,7 @@ private:
 	PlanState *scan_;
 	List *quals_, *terms_; /* of FilterNodes */
 	List *scans_;          /* of TiedScans */
+	uint64 rescans_;
 };
 
 } /* namespace vecext::search */

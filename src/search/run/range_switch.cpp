@@ -134,9 +134,9 @@ ExprState *quals_with_lists(PlanState *scan)
 			IsA(any, ScalarArrayOpExpr) && has_open_array(any) && bms_is_empty(pull_paramids(&any->xpr));
 		terms = lappend(terms, is_list ? list_make1(encode_term({TermPlan::Kind::kList, 0, 0})) : NIL);
 	}
-	ListFilter lists = {};
-	lists.begin(terms, scan);
-	return lists.prepare(quals);
+	auto *lists = candidates::create<ListFilter>();
+	lists->begin(terms, scan);
+	return lists->prepare(quals);
 }
 
 int relation_of(const PlanState *scan)

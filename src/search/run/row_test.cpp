@@ -1,6 +1,8 @@
 /*
  * row_test.cpp: see row_test.h. The condition reads its operand as a domain's check reads VALUE.
  */
+#include <optional>
+
 #include "search/run/row_test.h"
 
 extern "C" {
@@ -25,11 +27,13 @@ struct RowTest {
 	List *branches;  /* of ExprStates */
 	bool is_or;
 	ExprState *term;
-	ExprState *operand; /* null once `value` is known */
+	ExprState *operand;
 	NullableDatum value;
+	const uint64 *rescans;
+	std::optional<uint64> computed_at; /* a value of *rescans */
 };
 
-/* No rescan can change such an operand. */
+/* It is the same for all rows of a scan. */
 bool is_stable_operand(Node *operand)
 {
 	return !IsA(operand, Const) && !IsA(operand, Param) && !contain_var_clause(operand) && !contain_subplans(operand) &&
@@ -60,17 +64,20 @@ void compute_operand(RowTest &test, ExprContext *context)
 	int16 length = 0;
 	bool is_by_value = false;
 	get_typlenbyval(exprType(reinterpret_cast<Node *>(test.operand->expr)), &length, &is_by_value);
-	const Datum value = ExecEvalExpr(test.operand, context, &test.value.isnull);
+	bool is_null = false;
+	const Datum value = ExecEvalExpr(test.operand, context, &is_null);
+	if (!is_by_value && test.value.value != 0)
+		pfree(DatumGetPointer(test.value.value));
 	MemoryContext caller = MemoryContextSwitchTo(context->ecxt_per_query_memory);
-	test.value.value = test.value.isnull ? 0 : datumCopy(value, is_by_value, length);
+	test.value = {is_null ? 0 : datumCopy(value, is_by_value, length), is_null};
 	MemoryContextSwitchTo(caller);
-	test.operand = nullptr;
+	test.computed_at = *test.rescans;
 }
 
 Datum run_term(ExprState *state, ExprContext *context, bool *is_null)
 {
 	auto &test = *reinterpret_cast<RowTest *>(state);
-	if (test.operand != nullptr)
+	if (test.computed_at != *test.rescans)
 		compute_operand(test, context);
 	context->domainValue_datum = test.value.value;
 	context->domainValue_isNull = test.value.isnull;
@@ -97,7 +104,7 @@ RowTest *create_test(ExprStateEvalFunc run)
 	return test;
 }
 
-ExprState *init_term(OpExpr *given, PlanState *scan)
+ExprState *init_term(OpExpr *given, PlanState *scan, const uint64 *rescans)
 {
 	auto *term = candidates::create<OpExpr>(*given);
 	term->args = list_copy(term->args);
@@ -110,31 +117,32 @@ ExprState *init_term(OpExpr *given, PlanState *scan)
 	lfirst(place) = value;
 	RowTest *test = create_test(run_term);
 	test->operand = ExecInitExpr(reinterpret_cast<Expr *>(operand), scan);
+	test->rescans = rescans;
 	test->term = ExecInitQual(list_make1(term), scan);
 	return &test->state;
 }
 
-ExprState *init_branches(const List *conditions, bool is_or, PlanState *scan)
+ExprState *init_branches(const List *conditions, bool is_or, PlanState *scan, const uint64 *rescans)
 {
 	RowTest *test = create_test(run_branches);
 	test->is_or = is_or;
 	ListCell *cell = nullptr;
 	foreach (cell, conditions)
-		test->branches = lappend(test->branches, init_row_test(list_make1(lfirst(cell)), scan));
+		test->branches = lappend(test->branches, init_row_test(list_make1(lfirst(cell)), scan, rescans));
 	return &test->state;
 }
 
 } /* namespace */
 
-ExprState *init_row_test(List *conditions, PlanState *scan)
+ExprState *init_row_test(List *conditions, PlanState *scan, const uint64 *rescans)
 {
 	if (!has_stable_operand(conditions))
 		return ExecInitQual(conditions, scan);
 	if (list_length(conditions) > 1)
-		return init_branches(conditions, false, scan);
+		return init_branches(conditions, false, scan, rescans);
 	void *condition = linitial(conditions);
-	return IsA(condition, OpExpr) ? init_term(castNode(OpExpr, condition), scan)
-								  : init_branches(branches_of(condition), is_orclause(condition), scan);
+	return IsA(condition, OpExpr) ? init_term(castNode(OpExpr, condition), scan, rescans)
+								  : init_branches(branches_of(condition), is_orclause(condition), scan, rescans);
 }
 
 } /* namespace vecext::search */

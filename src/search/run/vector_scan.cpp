@@ -407,12 +407,12 @@ void rescan(CustomScanState *node)
 		ExecReScan(&node->ss.ps); /* which tells the subplans, and comes back here */
 		return;
 	}
-	const bool lacks_keys = state->lists.rescan();
+	const bool is_outdated = state->lists.rescan(state->plan.is_unstable) || state->plan.is_unstable;
 	ListCell *cell;
 	foreach (cell, node->custom_ps)
 		UpdateChangedParamSet(static_cast<PlanState *>(lfirst(cell)), node->ss.ps.chgParam);
 	if (PlanBitmap &bitmap = state->search.bitmap;
-		bitmap.members != nullptr && (lacks_keys || bms_overlap(bitmap.source->plan->allParam, node->ss.ps.chgParam)))
+		bitmap.members != nullptr && (is_outdated || bms_overlap(bitmap.source->plan->allParam, node->ss.ps.chgParam)))
 		bitmap.members = nullptr;
 	state->search.table->unpin();
 	ExecScanReScan(&node->ss);
