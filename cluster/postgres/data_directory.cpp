@@ -73,8 +73,12 @@ std::map<std::string, std::string> settings_by_disk(const ServerSettings &settin
 	constexpr uint64_t kSmallWalMegabytes = 256, kUsualMinWalMegabytes = 80;
 	std::map<std::string, std::string> all{{"max_wal_size", megabytes(settings.max_wal_mb)},
 										   {"vecext.merge_min_free_space", megabytes(disk.headroom() >> 20)}};
+	/* A vacuum first merges the pending lists of text indexes, which takes room. So they shrink with the log. */
+	constexpr uint64_t kPendingKilobytesPerWalMegabyte = 8, kLeastPendingKilobytes = 64;
+	const uint64_t pending = std::max(settings.max_wal_mb * kPendingKilobytesPerWalMegabyte, kLeastPendingKilobytes);
 	if (settings.max_wal_mb <= kSmallWalMegabytes)
-		all.insert({{"min_wal_size", megabytes(std::min(settings.max_wal_mb, kUsualMinWalMegabytes))},
+		all.insert({{"gin_pending_list_limit", std::to_string(pending) + "kB"},
+					{"min_wal_size", megabytes(std::min(settings.max_wal_mb, kUsualMinWalMegabytes))},
 					{"checkpoint_completion_target", "0"},
 					{"checkpoint_warning", "0"}});
 	else

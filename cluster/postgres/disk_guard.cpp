@@ -160,6 +160,14 @@ bool DiskGuard::is_full(uint64_t reusable)
 	return room_for(disk, 0, reusable) < needed_room(disk, 0);
 }
 
+/* A vacuum writes a log before it frees anything, and indexes may grow. The brake keeps that log short. */
+bool DiskGuard::lacks_room_to_vacuum()
+{
+	const std::lock_guard lock(mutex_);
+	const DiskSpace disk = DiskSpace::at(storage_);
+	return disk.total > 0 && room_of(disk) < disk.headroom() / 8;
+}
+
 void DiskGuard::set_quota(uint8_t percent)
 {
 	quota_percent_ = percent;
@@ -354,6 +362,11 @@ bool is_disk_guarded()
 DiskSpace guarded_disk()
 {
 	return the_guard ? the_guard->space() : DiskSpace();
+}
+
+bool lacks_room_to_vacuum()
+{
+	return the_guard && the_guard->lacks_room_to_vacuum();
 }
 
 bool is_disk_full()

@@ -54,6 +54,7 @@ public:
 	void end_growth(int backend);
 	DiskSpace space() const { return DiskSpace::at(storage_); }
 	bool is_full(uint64_t reusable = 0);
+	bool lacks_room_to_vacuum();
 	void make_room();
 	void note_shortage() { last_shortage_ = std::chrono::steady_clock::now(); }
 	bool had_shortage(std::chrono::seconds within) const;

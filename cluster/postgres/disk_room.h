@@ -51,6 +51,9 @@ void end_growth(int backend);
 bool is_disk_guarded();
 DiskSpace guarded_disk(); /* all 0 without a guard */
 
+/* Whether so little is left, without the reserve, that even a vacuum must stop. */
+bool lacks_room_to_vacuum();
+
 /* Whether new files are refused. require_disk_room() then throws kInsufficientStorage. */
 bool is_disk_full();
 void require_disk_room();

@@ -43,13 +43,6 @@ FROM ({}) AS shard, LATERAL (SELECT bool_or(100 * pg_stat_get_dead_tuples(file) 
 	FROM unnest(ARRAY[oid, toast]) AS file WHERE file = oid OR pg_stat_get_live_tuples(file) > 0) AS counts (has_dead)
 WHERE has_dead OR pg_stat_get_tuples_inserted(oid) + pg_stat_get_analyze_count(oid) = 0 AND pg_relation_size(oid) > 0)";
 
-/* A vacuum writes a log before it frees anything. The brake of wal_brake.h keeps that short. */
-bool has_room_to_vacuum()
-{
-	const DiskSpace disk = guarded_disk();
-	return disk.free >= disk.headroom() / 8;
-}
-
 } /* namespace */
 
 void ReusableSpace::start(std::string conninfo, IsShort is_short)
@@ -114,7 +107,7 @@ void ReusableSpace::vacuum_shards(Connection &connection)
 {
 	const Clock::time_point start = Clock::now();
 	const Result due = connection.command(fmt::format(kDueCommands, kShardTables));
-	for (int row = 0; row < due.rows() && has_room_to_vacuum() && !task_.stopping(); row++)
+	for (int row = 0; row < due.rows() && !lacks_room_to_vacuum() && !task_.stopping(); row++)
 		if (is_short_(of(std::stoull(due.text(row, 0)))))
 			run_yielding(due.text(row, 1), connection);
 	next_vacuum_ = Clock::now() + (Clock::now() - start);
@@ -134,7 +127,7 @@ void ReusableSpace::run_yielding(const std::string &sql, Connection &observer)
 	Clock::time_point next_look = Clock::now();
 	const WantedWhile wanted([&] {
 		if (Clock::now() < next_look)
-			return has_room_to_vacuum();
+			return !lacks_room_to_vacuum();
 		next_look = Clock::now() + kLookAtLocks;
 		const WantedWhile always([] { return true; });
 		return observer.command(waiters).rows() == 0;

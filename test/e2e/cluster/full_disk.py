@@ -320,6 +320,30 @@ def test_deleting_points_ends_the_refusals(cluster, peers, has_quota, rounds):
     deletions_make_room(nodes, "configured limit" if has_quota else "disk is almost full", rounds)
 
 
+def test_deleting_points_ends_the_refusals_beside_random_text_indexes(cluster):
+    """A vacuum first merges the pending lists of those indexes, and so makes them grow."""
+    draw = random.Random(int(os.environ.get("SEED", "1")))
+    node, points = on_disk(cluster.single(), 128).start(), "/collections/texts/points"
+    node.put("/collections/texts", {"vectors": {"size": 384, "distance": "Dot"}, "hnsw_config": {"m": 0}})
+    fields = [f"text{n}" for n in range(draw.randint(6, 12))]
+    for field in fields:
+        node.put("/collections/texts/index?wait=true", {"field_name": field, "field_schema": "text"})
+
+    def is_written(batch):
+        ids = list(range(batch * BATCH, (batch + 1) * BATCH))
+        texts = [{field: " ".join(f"w{draw.randrange(99999)}" for _ in range(15)) for field in fields} for _ in ids]
+        rows = {"ids": ids, "vectors": [VECTOR[:384]] * BATCH, "payloads": texts}
+        return node.request("PUT", f"{points}?wait=true", {"batch": rows}).status == 200
+
+    batches = next(itertools.filterfalse(is_written, itertools.count()))
+    node.post(f"{points}/delete?wait=true", {"points": list(range(0, batches * BATCH, 2))})
+    vacuums = "SELECT vacuum_count + autovacuum_count FROM pg_stat_all_tables WHERE relname = 'c1_s0'"
+    wait_until(lambda: node.psql(vacuums) != "0", "a vacuum")
+    wait_until(lambda: is_written(batches), "room for new points")
+    tap.same((node.storage / ".reserve").stat().st_size, 12 * MB, "the reserve")
+    never_crashed(node)
+
+
 @pytest.mark.parametrize(("percent_kept", "free_megabytes"), [(50, None), (84, None), (30, 9)])
 def test_deleting_points_brings_back_the_replica_that_was_full_first(cluster, percent_kept, free_megabytes):
     large, small = two_peers(cluster, 1024, 256)
