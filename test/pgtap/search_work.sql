@@ -85,6 +85,12 @@ SELECT results_eq(format($$SELECT t, ARRAY(SELECT DISTINCT %1$s FROM (SELECT * F
 FROM unnest('{day, shelf}'::text[]) own,
 	unnest(ARRAY[$$current_setting('app.own')::int$$, $$ANY (string_to_array(current_setting('app.own'), ',')::int[])$$]) operand;
 
+CREATE SEQUENCE serial;
+SELECT cmp_ok(rows_read(format($$SELECT %s, ARRAY(SELECT id FROM page WHERE day = %s ORDER BY v <-> x.v LIMIT 5)
+	FROM page x WHERE id < 20$$, target, operand), 'by_day'), '<', 1000.0, format('%s keeps the bitmap of %s', target, operand))
+FROM unnest(ARRAY[$$nextval('serial')$$, 'gen_random_uuid()']) target,
+	unnest(ARRAY[$$current_setting('app.own')::int$$, '(now() IS NULL)::int']) operand;
+
 SELECT is(rows_read(format('SELECT p.id FROM page p JOIN folder f ON f.id = folder ORDER BY v <-> q() LIMIT %s', wanted), 'page'), 0.0,
 	format('a join that keeps all rows is searched for %s of them', wanted)) FROM unnest('{10, 300, 600, 1000}'::int[]) wanted;
 

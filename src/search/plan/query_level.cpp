@@ -8,7 +8,12 @@
 #include "search/plan/query_level.h"
 
 extern "C" {
+#include "catalog/pg_language_d.h"
+#include "catalog/pg_proc.h"
 #include "optimizer/optimizer.h"
+#include "utils/fmgroids.h"
+#include "utils/lsyscache.h"
+#include "utils/syscache.h"
 }
 
 namespace vecext::search {
@@ -21,6 +26,29 @@ bool awaits_planning(const RelOptInfo *rel)
 {
 	return rel != nullptr && rel->reloptkind == RELOPT_BASEREL && rel->rtekind == RTE_SUBQUERY &&
 		   rel->subroot == nullptr && rel->rows == 0 && rel->pathlist == NIL;
+}
+
+bool is_function_of_settings(Oid function, void *volatility)
+{
+	if (func_volatile(function) != *static_cast<char *>(volatility))
+		return false;
+	if (function < FirstNormalObjectId)
+		return function == F_SET_CONFIG || function == F_CURRENT_SETTING_TEXT ||
+			   function == F_CURRENT_SETTING_TEXT_BOOL;
+	HeapTuple entry = SearchSysCache1(PROCOID, ObjectIdGetDatum(function));
+	const bool is_in_c = reinterpret_cast<Form_pg_proc>(GETSTRUCT(entry))->prolang == ClanguageId;
+	ReleaseSysCache(entry);
+	return !is_in_c;
+}
+
+bool uses_settings(Node *node, void *volatility)
+{
+	if (node == nullptr)
+		return false;
+	if (IsA(node, Query))
+		return pg::walk_query(castNode(Query, node), uses_settings, volatility, 0);
+	return check_functions_in_node(node, is_function_of_settings, volatility) ||
+		   pg::walk_expression(node, uses_settings, volatility);
 }
 
 bool has_volatile_subplan(Node *node, void *context)
@@ -81,10 +109,22 @@ bool is_volatile(const PlannerInfo *root, Expr *expression)
 	return contain_volatile_functions(node) || has_volatile_subplan(node, root->glob);
 }
 
+bool may_read_settings(const void *expression)
+{
+	char volatility = PROVOLATILE_STABLE;
+	return uses_settings(static_cast<Node *>(const_cast<void *>(expression)), &volatility);
+}
+
 bool may_change_settings(const PlannerInfo *root)
 {
+	char volatility = PROVOLATILE_VOLATILE;
+	List *levels = list_copy(root->glob->subroots);
 	for (; root != nullptr; root = root->parent_root)
-		if (is_volatile(root, reinterpret_cast<Expr *>(root->parse)))
+		levels = lappend(levels, const_cast<PlannerInfo *>(root));
+	ListCell *cell = nullptr;
+	foreach (cell, levels)
+		if (const auto *level = static_cast<const PlannerInfo *>(lfirst(cell));
+			level != nullptr && uses_settings(reinterpret_cast<Node *>(level->parse), &volatility))
 			return true;
 	return false;
 }

@@ -59,7 +59,7 @@ bool can_race(PlannerInfo *root, Relids leading)
 		is_searched |= is_vector_path(path) && !goal_of_path(path).ordered && is_graph_or_lists(index_of_path(path)) &&
 					   bms_equal(named_relation(rel), leading);
 	}
-	return is_searched && !may_change_settings(root);
+	return is_searched && !is_volatile(root, reinterpret_cast<Expr *>(root->parse)) && !may_change_settings(root);
 }
 
 Plan *plan_range_switch(PlannerInfo * /*root*/, RelOptInfo * /*rel*/, CustomPath *path, List *columns, List * /*quals*/,

@@ -332,7 +332,8 @@ bool KeyList::comes_from(Expr *list) const
 
 void KeyList::forget_if_changed(const Bitmapset *changed_parameters, bool is_unstable)
 {
-	if (!is_unstable && !bms_overlap(parameters_, changed_parameters))
+	/* PostgreSQL keeps the rows of a subquery too. */
+	if (!(is_unstable && subquery_ == nullptr) && !bms_overlap(parameters_, changed_parameters))
 		return;
 	if (fetched_->is_shared)
 		fetched_ = create_keys(parent_->state);
