@@ -43,6 +43,13 @@ FROM ({}) AS shard, LATERAL (SELECT bool_or(100 * pg_stat_get_dead_tuples(file) 
 	FROM unnest(ARRAY[oid, toast]) AS file WHERE file = oid OR pg_stat_get_live_tuples(file) > 0) AS counts (has_dead)
 WHERE has_dead OR pg_stat_get_tuples_inserted(oid) + pg_stat_get_analyze_count(oid) = 0 AND pg_relation_size(oid) > 0)";
 
+/* A vacuum would do this first, and GIN indexes then grow by several times their pending lists. */
+constexpr std::string_view kMergePendingLists = R"(
+SELECT count(gin_clean_pending_list(indexrelid)) FROM (
+	SELECT indexrelid, indrelid FROM ({}) AS shard JOIN pg_index ON indrelid = shard.oid JOIN pg_class i ON i.oid = indexrelid
+	WHERE indisvalid AND relam = (SELECT oid FROM pg_am WHERE amname = 'gin') OFFSET 0) AS lists
+WHERE {})";
+
 } /* namespace */
 
 void ReusableSpace::start(std::string conninfo, IsShort is_short)
@@ -84,6 +91,9 @@ void ReusableSpace::step()
 		return;
 	}
 	Connection connection(conninfo_, Clock::now() + std::chrono::seconds(10), &task_.stopping());
+	if (!is_disk_full())
+		run_yielding(fmt::format(kMergePendingLists, kShardTables, own_call("vecext_has_room(regclass)", {"indrelid"})),
+					 connection);
 	measure(connection);
 	if (Clock::now() >= next_vacuum_)
 		vacuum_shards(connection);
@@ -119,8 +129,10 @@ void ReusableSpace::run_yielding(const std::string &sql, Connection &observer)
 	constexpr std::chrono::milliseconds kLookAtLocks{200};
 	Connection worker(conninfo_, Clock::now() + std::chrono::seconds(10), &task_.stopping());
 	worker.configure_for_long_work("vecextd vacuum");
-	worker.configure(
-		{{"vacuum_cost_delay", "2"}, {"vacuum_cost_limit", "2000"}, {"max_parallel_maintenance_workers", "0"}});
+	worker.configure({{"vacuum_cost_delay", "2"},
+					  {"vacuum_cost_limit", "2000"},
+					  {"max_parallel_maintenance_workers", "0"},
+					  {"lock_timeout", "1s"}});
 	const std::string waiters = fmt::format(
 		"SELECT FROM pg_locks WHERE NOT granted AND locktype = 'relation' AND {} = ANY (pg_blocking_pids(pid))",
 		worker.backend());

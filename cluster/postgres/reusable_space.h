@@ -2,8 +2,9 @@
  * reusable_space.h: the room that deleted points leave within the files of their collection.
  *
  * PostgreSQL's files seldom shrink, but new rows take the places of vacuumed ones. While the disk is short, a thread
- * vacuums the shards that have dead rows, and reads their free space maps. At other times nothing counts as reusable,
- * and PostgreSQL is left alone. Safe to use from many threads.
+ * vacuums the shards that have dead rows, and reads their free space maps. Until the disk is full, it also merges the
+ * pending lists of GIN, so that those vacuums need no room. At other times nothing counts as reusable, and PostgreSQL
+ * is left alone. Safe to use from many threads.
  */
 #pragma once
 

@@ -320,11 +320,11 @@ def test_deleting_points_ends_the_refusals(cluster, peers, has_quota, rounds):
     deletions_make_room(nodes, "configured limit" if has_quota else "disk is almost full", rounds)
 
 
-def test_deleting_points_ends_the_refusals_beside_random_text_indexes(cluster):
-    """A vacuum first merges the pending lists of those indexes, and so makes them grow."""
-    draw = random.Random(int(os.environ.get("SEED", "1")))
-    node, points = on_disk(cluster.single(), 128).start(), "/collections/texts/points"
-    node.put("/collections/texts", {"vectors": {"size": 384, "distance": "Dot"}, "hnsw_config": {"m": 0}})
+def random_texts(node, shards):
+    """Creates the collection "texts", and returns a function that tries to write a batch."""
+    draw, points = random.Random(int(os.environ.get("SEED", "1"))), "/collections/texts/points"
+    vectors = {"size": 384, "distance": "Dot"}
+    node.put("/collections/texts", {"vectors": vectors, "hnsw_config": {"m": 0}, "shard_number": shards})
     fields = [f"text{n}" for n in range(draw.randint(6, 12))]
     for field in fields:
         node.put("/collections/texts/index?wait=true", {"field_name": field, "field_schema": "text"})
@@ -335,8 +335,24 @@ def test_deleting_points_ends_the_refusals_beside_random_text_indexes(cluster):
         rows = {"ids": ids, "vectors": [VECTOR[:384]] * BATCH, "payloads": texts}
         return node.request("PUT", f"{points}?wait=true", {"batch": rows}).status == 200
 
+    return is_written
+
+
+def test_idle_text_indexes_grow_before_the_disk_is_full(cluster):
+    node = on_disk(cluster.single(), 256).start()
+    assert all(map(random_texts(node, 4), range(10)))
+    size = "SELECT sum(pg_relation_size(oid)) FROM pg_class WHERE relname LIKE 'c1_s%' AND relkind = 'i'"
+    pending = int(node.psql(size))
+    take_space(node, leaving=56 * MB)
+    wait_until(lambda: int(node.psql(size)) > 2 * pending, "the merge of the pending lists")
+
+
+def test_deleting_points_ends_the_refusals_beside_random_text_indexes(cluster):
+    """A vacuum first merges the pending lists of those indexes, and so makes them grow."""
+    node = on_disk(cluster.single(), 128).start()
+    is_written = random_texts(node, 1)
     batches = next(itertools.filterfalse(is_written, itertools.count()))
-    node.post(f"{points}/delete?wait=true", {"points": list(range(0, batches * BATCH, 2))})
+    node.post("/collections/texts/points/delete?wait=true", {"points": list(range(0, batches * BATCH, 2))})
     vacuums = "SELECT vacuum_count + autovacuum_count FROM pg_stat_all_tables WHERE relname = 'c1_s0'"
     wait_until(lambda: node.psql(vacuums) != "0", "a vacuum")
     wait_until(lambda: is_written(batches), "room for new points")
