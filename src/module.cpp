@@ -306,6 +306,7 @@ void _PG_init(void)
 	vecext::hnsw::define_gpu_setting();
 	vecext::pages::define_pinned_memory();
 	vecext::pages::define_merge_room();
+	vecext::pg::obey_session_pauses();
 	vecext::pg::define_hot_updates(vecext::payload::keeps_index_entries);
 	vecext::foreign::define_read_consistency();
 	vecext::guards::define_name_clashes();

@@ -17,6 +17,7 @@
 #include "logging/failures.h"
 #include "logging/log.h"
 #include "postgres/disk_room.h"
+#include "vecext/session_pause.h"
 
 namespace vecext::postgres {
 
@@ -237,7 +238,9 @@ bool EmbeddedServer::run_once()
 						   {installation_.bin_dir + "/postgres", "-D", files_->for_server(files_->data()), "-c",
 							"unix_socket_directories=" + files_->for_server(files_->socket()), "-c",
 							"unix_socket_permissions=0700"});
-			child = process::spawn(files_->child(command, files_->data()));
+			process::ChildSpec server = files_->child(command, files_->data());
+			server.more_variables = {fmt::format("{}=1", kPauseVariable)};
+			child = process::spawn(server);
 		} catch (const std::exception &error) {
 			last_log_ = error.what();
 			spdlog::error("PostgreSQL: {}", error.what());

@@ -10,7 +10,6 @@
 #include <future>
 #include <utility>
 
-#include "base/files/descriptor.h"
 #include "postgres/connection.h"
 #include "postgres/disk_room.h"
 #include "postgres/server_processes.h"
@@ -28,6 +27,16 @@ constexpr char kLaterCheckpoint[] = "SELECT pg_sleep(0.02); CHECKPOINT";
 constexpr char kCancelStatements[] = "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' "
 									 "AND backend_type <> 'walsender' AND pid <> pg_backend_pid()";
 
+/* A length of 0 has no end. The lock belongs to the descriptor, since other threads open and close that folder. */
+int lock_range(const files::Directory &folder, short type, off_t start, off_t length)
+{
+	struct flock lock = {};
+	lock.l_type = type;
+	lock.l_start = start;
+	lock.l_len = length;
+	return fcntl(folder.get(), F_OFD_SETLK, &lock);
+}
+
 template <class Talk> bool is_answered(const Talk &talk)
 {
 	try {
@@ -42,7 +51,8 @@ template <class Talk> bool is_answered(const Talk &talk)
 } /* namespace */
 
 WalBrake::WalBrake(EmbeddedServer &server, std::string conninfo, std::string data, const std::atomic<bool> &stopping)
-	: server_(server), conninfo_(std::move(conninfo)), data_(std::move(data)), stopping_(stopping), wal_(data_)
+	: server_(server), conninfo_(std::move(conninfo) + " application_name=" + kUnpausedApplication),
+	  data_(std::move(data)), stopping_(stopping), wal_(data_), folder_(data_ + "/" + kPauseFolder)
 {
 }
 
@@ -59,6 +69,7 @@ void WalBrake::rest()
 /* It goes by growth, because a log that cannot be shortened must not pause sessions that only read. */
 void WalBrake::look(const DiskSpace &disk)
 {
+	grant_room();
 	if (disk.free >= 2 * disk.headroom())
 		return rest();
 	if (Clock::now() >= next_connecting_ && !connect())
@@ -68,15 +79,20 @@ void WalBrake::look(const DiskSpace &disk)
 	least_wal_ = disk.free < disk.headroom() ? std::min(least_wal_, wal) : wal;
 	if (wal - least_wal_ <= std::min(disk.headroom() / 8, disk.free / 4))
 		return;
-	/* The lock belongs to the descriptor, since other threads open and close that folder. */
-	const files::Directory folder(data_ + "/" + kPauseFolder);
-	struct flock lock = {};
-	lock.l_type = F_RDLCK;
-	files::checked(fcntl(folder.get(), F_OFD_SETLK, &lock), "lock", kPauseFolder);
+	files::checked(lock_range(folder_, F_RDLCK, 0, 0), "lock", kPauseFolder);
 	pause_sessions();
 	if (connect())
 		shorten_log();
 	least_wal_ = wal_.bytes();
+	grant_room();
+}
+
+/* Until the next look, sessions may take a quarter of what is free. The log may have a disk of its own. */
+void WalBrake::grant_room()
+{
+	const auto floor = static_cast<off_t>(DiskSpace::at(data_ + "/" + kPauseFolder).free / 4 * 3);
+	lock_range(folder_, F_RDLCK, 0, floor);
+	lock_range(folder_, F_UNLCK, floor, 0);
 }
 
 void WalBrake::shorten_log()
@@ -124,18 +140,15 @@ bool WalBrake::is_log_in_the_way() const
 
 bool WalBrake::connect()
 {
-	return connection_ || is_answered([&] {
-			   connection_ = std::make_unique<Connection>(conninfo_, Clock::now() + 2s, &stopping_);
-			   own_backend_ = connection_->backend();
-		   });
+	return connection_ ||
+		   is_answered([&] { connection_ = std::make_unique<Connection>(conninfo_, Clock::now() + 2s, &stopping_); });
 }
 
 void WalBrake::pause_sessions() const
 {
 	const pid_t server = server_.process();
 	for (const pid_t process : server > 0 ? children_of(server) : std::set<pid_t>())
-		if (process != own_backend_)
-			kill(process, kPauseSignal);
+		kill(process, kPauseSignal);
 	make_disk_room();
 }
 

@@ -18,6 +18,7 @@
 #include <memory>
 #include <string>
 
+#include "base/files/descriptor.h"
 #include "postgres/disk_reserve.h"
 #include "postgres/embedded_server.h"
 #include "postgres/wal_files.h"
@@ -32,13 +33,14 @@ public:
 	WalBrake(EmbeddedServer &server, std::string conninfo, std::string data, const std::atomic<bool> &stopping);
 	~WalBrake();
 
-	/* Call it before the fastest writer can have taken half of what is free. It returns when a pause has ended. */
+	/* Sessions that have used up their room wait for the next call. It returns when a pause has ended. */
 	void look(const DiskSpace &disk);
 
 private:
 	using Clock = std::chrono::steady_clock;
 
 	void rest();
+	void grant_room();
 	void shorten_log();
 	bool stays_in_the_way(std::chrono::milliseconds patience);
 	bool is_log_in_the_way() const;
@@ -50,9 +52,9 @@ private:
 	const std::string conninfo_, data_;
 	const std::atomic<bool> &stopping_;
 	WalFiles wal_;
+	const files::Directory folder_;          /* it holds the lock */
 	uint64_t least_wal_ = UINT64_MAX;        /* since the headroom was last free, or the last pause */
 	std::unique_ptr<Connection> connection_; /* opened early, since sessions may take the last connections */
-	pid_t own_backend_ = 0;
 	Clock::time_point next_connecting_{};
 };
 

@@ -19,7 +19,6 @@ extern "C" {
 }
 
 #include "pages/free_space.h"
-#include "pg/pauses.h"
 #include "pg/settings.h"
 
 namespace vecext::pages {
@@ -64,8 +63,6 @@ void define_merge_room()
 					   "Sets the disk space that merges leave free.",
 					   "With less on the disk of the data directory, rows stay pending. 0 turns this off.",
 					   &merge_min_free_space, 0, 0, INT_MAX, PGC_SUSET, GUC_UNIT_MB, nullptr, nullptr, nullptr);
-	if (process_shared_preload_libraries_in_progress && merge_min_free_space > 0)
-		pg::obey_session_pauses();
 }
 
 bool has_room_to_merge(uint64_t new_pages)

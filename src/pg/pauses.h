@@ -7,7 +7,7 @@
 
 namespace vecext::pg {
 
-/* Call it in the postmaster, so that all its children inherit the handler. */
+/* For _PG_init(). It has an effect only in the postmaster of an embedded server, whose children inherit it. */
 void obey_session_pauses();
 
 /* For emit_log_hook. It may wait. True if the message only serves a pause, and must not be logged. */

@@ -256,6 +256,7 @@ Child spawn(const ChildSpec &spec)
 	std::vector<std::string> variables = spec.environment.value_or(std::vector<std::string>());
 	for (char **entry = environ; !spec.environment && *entry; entry++)
 		variables.emplace_back(*entry);
+	variables.insert(variables.end(), spec.more_variables.begin(), spec.more_variables.end());
 	if (spec.user)
 		std::erase_if(variables, [](const std::string &variable) { return variable.starts_with("HOME="); });
 	const std::vector<char *> environment = pointers_to(variables);

@@ -42,6 +42,7 @@ struct ChildSpec {
 
 	int death_signal = SIGQUIT;
 	std::optional<std::vector<std::string>> environment{}; /* "NAME=value"; unset: ours */
+	std::vector<std::string> more_variables{};             /* added to that */
 
 	/* The child starts in "/" instead, and it and its children reach `directory` as kPassedDirectory.
 	 * That works even if a folder above it is closed to their user. */

@@ -9,7 +9,9 @@ import os
 import random
 import re
 import shutil
+import signal
 import subprocess
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -224,9 +226,28 @@ def streaming_slot(node):
             receiver.kill()
 
 
+@contextlib.contextmanager
+def starved(node):
+    """vecextd mostly stands still, as on a busy machine. PostgreSQL runs at full speed."""
+    is_over = threading.Event()
+
+    def stutter():
+        while not is_over.wait(0.02):
+            node.process.send_signal(signal.SIGSTOP)
+            is_over.wait(0.1)
+            node.process.send_signal(signal.SIGCONT)
+
+    with ThreadPoolExecutor(1) as pool:
+        pool.submit(stutter)
+        try:
+            yield
+        finally:
+            is_over.set()
+
+
 # Each has its settings, and what it does during the steps.
 WAL_KEEPERS = [
-    ({}, contextlib.nullcontext),
+    ({}, starved),
     ({}, forgotten_slot),
     ({}, streaming_slot),
     ({"archive_mode": "on", "archive_command": "sleep 0.02"}, contextlib.nullcontext),
