@@ -5,7 +5,7 @@
 #include <cassert>
 #include <cmath>
 #include <numeric>
-#include <optional>
+#include <string_view>
 #include <utility>
 
 #include "core/batch/cells.h"
@@ -69,7 +69,7 @@ Clusters::Clusters(Arena arena, const Coder &coder, const float *mean, uint64_t 
 	sample_ = arena.allocate<int8_t>(sample_size_ * row_bytes);
 	centres_ = arena.allocate<int8_t>(planned_ * row_bytes);
 	direction_ = arena.allocate<float>(coder.padded());
-	sample_squares_ = arena.allocate<float>(sample_size_);
+	sampled_ = arena.allocate<SampledRow>(sample_size_);
 }
 
 uint64_t Clusters::largest_sample(uint64_t rows)
@@ -79,7 +79,7 @@ uint64_t Clusters::largest_sample(uint64_t rows)
 
 void Clusters::set_sample(uint32_t place, const uint8_t *code)
 {
-	sample_squares_[place] = find_direction(code, direction_);
+	sampled_[place] = {find_direction(code, direction_), place};
 	batch::RoundedRows(sample_, coder_->padded()).set(place, direction_);
 }
 
@@ -107,12 +107,27 @@ void Clusters::end_learning()
 	if (sample_size_ == 0)
 		return;
 	arena_.release(sample_);
-	arena_.release(sample_squares_);
+	arena_.release(sampled_);
+}
+
+/* Among so many first rows of the sample. Returns how many are left. They keep their random order. */
+uint32_t Clusters::drop_copies(uint32_t rows)
+{
+	const std::span all(sampled_, rows);
+	std::ranges::sort(all, {}, [](const SampledRow &row) { return std::pair(row.key, row.place); });
+	const std::span distinct(all.begin(), std::ranges::unique(all, {}, &SampledRow::key).begin());
+	std::ranges::sort(distinct, {}, &SampledRow::place);
+	const batch::RoundedRows sample(sample_, coder_->padded());
+	for (uint32_t place = 0; place < distinct.size(); place++)
+		memmove(sample[place], sample[distinct[place].place], sample.row_bytes());
+	return static_cast<uint32_t>(distinct.size());
 }
 
 Status Clusters::add_centres(uint32_t rows, uint32_t wanted)
 {
 	assert(learned_ + wanted <= planned_ && wanted <= rows);
+	rows = drop_copies(rows);
+	wanted = std::min(wanted, rows);
 	const uint32_t padded = coder_->padded();
 	const batch::RoundedRows centres(batch::RoundedRows(centres_, padded)[learned_], padded);
 	const auto work = [&](batch::SearchTeam &team, const batch::Workspace &workspace) {
@@ -123,24 +138,26 @@ Status Clusters::add_centres(uint32_t rows, uint32_t wanted)
 	return with_team(options_, wanted, padded, size_t{rows} * 2 * sizeof(uint32_t), work);
 }
 
-/* Goes down the sorted squares beyond `usual`. It notes the crowds, and returns the square at which the far rows end.
+/* Goes down the sorted rows, and returns the square at which the other rows than crowds exceed the quota, or 0.
  * Copies have a quota of their own, so that a few rows with many versions cannot take the places of all others. */
-float Clusters::end_of_far_rows(std::span<const float> squares, float usual, size_t quota)
+float Clusters::note_crowds(std::span<const SampledRow> rows, size_t quota)
 {
-	constexpr uint64_t kLeastSampled = 4; /* fewer can be equal by chance */
+	constexpr uint64_t kLeastSampled = 4; /* fewer say too little about the number of copies */
 	const uint64_t fewest_of_crowd = std::max(kLeastSampled, uint64_t{kLeastRowsPerCluster} * sample_size_ / rows_);
-	std::optional<float> limit;
+	crowds_ = arena_.allocate<RowKey>(kMostCrowds);
+	float limit = 0;
 	size_t distinct = 0, all = 0;
-	for (auto first = squares.rbegin(); first != squares.rend();) {
-		const float square = *first;
-		const auto end = std::find_if(first + 1, squares.rend(), [&](float other) { return other != square; });
+	for (auto first = rows.rbegin(); first != rows.rend();) {
+		const RowKey key = first->key;
+		const auto end = std::find_if(first + 1, rows.rend(), [&](const SampledRow &row) { return row.key != key; });
 		const auto count = static_cast<size_t>(end - std::exchange(first, end));
 		if (count >= fewest_of_crowd && crowd_count_ < kMostCrowds)
-			crowds_[crowd_count_++] = square;
-		else if (all += count; !limit && (++distinct > quota || all > 2 * quota))
-			limit = square;
+			crowds_[crowd_count_++] = key;
+		else if (all += count; ++distinct > quota || all > 2 * quota)
+			limit = std::max(limit, key.square);
 	}
-	return limit.value_or(usual);
+	std::reverse(crowds_, crowds_ + crowd_count_);
+	return limit;
 }
 
 /* Every search scans the outliers. So each of their clusters has at most as many different rows as 16 usual lists.
@@ -149,28 +166,27 @@ void Clusters::learn_usual_squares()
 {
 	constexpr float kLeastFactor = 2 * 2;
 	constexpr double kRowsPerRoot = 8, kGreatestShare = 0.05;
-	const std::span squares(sample_squares_, sample_size_);
-	std::ranges::sort(squares);
+	const std::span rows(sampled_, sample_size_);
+	std::ranges::sort(rows, {}, &SampledRow::key);
 	const double share = std::min(kRowsPerRoot / std::sqrt(static_cast<double>(rows_)), kGreatestShare);
 	const auto quota = static_cast<size_t>(share * sample_size_);
-	const float most = squares[sample_size_ / 2] * kLeastFactor, least = squares[sample_size_ / 2] / kLeastFactor;
-	const std::span far(std::ranges::upper_bound(squares, most), squares.end());
-	crowds_ = arena_.allocate<float>(kMostCrowds);
+	const float median = rows[sample_size_ / 2].key.square, least = median / kLeastFactor;
+	const auto end_of_short = std::ranges::lower_bound(rows, RowKey{least, 0}, {}, &SampledRow::key);
+	const float end_of_quota = note_crowds({end_of_short, rows.end()}, quota);
 	if (coder_->metric() != Metric::kCosine)
-		greatest_square_ = end_of_far_rows(far, most, quota);
+		greatest_square_ = std::max(median * kLeastFactor, end_of_quota);
 	if (coder_->metric() == Metric::kL2)
-		least_square_ = std::min(least, squares[quota]);
-	std::sort(crowds_, crowds_ + crowd_count_);
+		least_square_ = std::min(least, rows[quota].key.square);
 }
 
 /* Membership::kNone if the row goes by its direction. */
-uint16_t Clusters::cluster_by_length(float square) const
+uint16_t Clusters::cluster_apart(RowKey key) const
 {
 	const std::span crowds(crowds_, crowd_count_);
-	if (const auto crowd = std::ranges::lower_bound(crowds, square); crowd != crowds.end() && *crowd == square)
+	if (const auto crowd = std::ranges::lower_bound(crowds, key); crowd != crowds.end() && *crowd == key)
 		return static_cast<uint16_t>(count_ + (crowd - crowds.begin()));
-	if (square > greatest_square_ || square < least_square_)
-		return static_cast<uint16_t>(first_of_outliers() + (square < least_square_ ? 1 : 0));
+	if (key.square > greatest_square_ || key.square < least_square_)
+		return static_cast<uint16_t>(first_of_outliers() + (key.square < least_square_ ? 1 : 0));
 	return Membership::kNone;
 }
 
@@ -189,10 +205,11 @@ Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships)
 			const batch::RoundedRows guests(&room[guest_bytes * (&search - team.searches.data())], padded);
 			std::vector<uint32_t> numbers(end - first);
 			std::iota(numbers.begin(), numbers.end(), 0);
-			std::vector<float> direction(padded), squares(numbers.size());
+			std::vector<float> direction(padded);
+			std::vector<RowKey> keys(numbers.size());
 			const auto find_nearest = [&](uint32_t k) {
 				for (const uint32_t i : numbers) {
-					squares[i] = find_direction(codes + (first + i) * coder_->code_bytes(), direction.data());
+					keys[i] = find_direction(codes + (first + i) * coder_->code_bytes(), direction.data());
 					if (k > 1)
 						turn_away(memberships[first + i].home, direction.data());
 					guests.set(i, direction.data());
@@ -205,7 +222,7 @@ Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships)
 			const auto pairs = options_.lists_per_row > 1 ? find_nearest(2) : std::span<const batch::NearRow>();
 			for (const size_t i : numbers) {
 				Membership &row = memberships[first + i];
-				if (const uint16_t cluster = cluster_by_length(squares[i]); cluster != Membership::kNone) {
+				if (const uint16_t cluster = cluster_apart(keys[i]); cluster != Membership::kNone) {
 					row.home = cluster;
 					continue;
 				}
@@ -218,7 +235,7 @@ Status Clusters::assign(const uint8_t *codes, std::span<Membership> memberships)
 	return with_team(options_, count_, padded, guest_bytes * options_.threads, work);
 }
 
-float Clusters::find_direction(const uint8_t *code, float *direction) const
+Clusters::RowKey Clusters::find_direction(const uint8_t *code, float *direction) const
 {
 	const uint32_t padded = coder_->padded();
 	coder_->widen(code, direction);
@@ -226,7 +243,8 @@ float Clusters::find_direction(const uint8_t *code, float *direction) const
 		direction[d] -= mean_[d];
 	const float square = ordered_dot(direction, direction, padded);
 	normalise(direction, padded, direction);
-	return square;
+	const std::string_view bytes(reinterpret_cast<const char *>(code), coder_->code_bytes());
+	return {square, static_cast<uint32_t>(std::hash<std::string_view>()(bytes))};
 }
 
 /* The second cluster should serve the queries that miss the home. So it is chosen mostly by the part of the row that

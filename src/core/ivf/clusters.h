@@ -3,7 +3,8 @@
  *
  * A row that lies much farther from the mean than most is likely to be among the best of any query by inner product.
  * One that lies much nearer is so by L2. Their direction says little, so these *outliers* get two clusters of their own.
- * A *crowd* is an outlier with many copies. It gets a cluster to itself, whose mean tells exactly when to scan it.
+ * A *crowd* is a row with many copies. It gets a cluster to itself, whose mean tells exactly when to scan it. Copies
+ * count once when centres are learned. Otherwise they would take the centres that their neighbours need.
  *
  * Centres that are learned from too few rows make long lists. So if the sample does not fit into memory, learn() finds
  * only a few *regions*. The caller divides a larger sample among them, and each region then gets its share of centres.
@@ -14,6 +15,7 @@
 #pragma once
 
 #include <cmath>
+#include <compare>
 
 #include "core/batch/rounded_rows.h"
 #include "vecext/ivf/build.h"
@@ -60,11 +62,23 @@ public:
 private:
 	static constexpr uint32_t kOutlierClusters = 2, kMostCrowds = 1024;
 
-	/* Returns the row's squared distance from the mean. */
-	float find_direction(const uint8_t *code, float *direction) const;
-	float end_of_far_rows(std::span<const float> squares, float usual, size_t quota);
+	/* Copies have equal keys. */
+	struct RowKey {
+		float square; /* of the distance from the mean */
+		uint32_t hash;
+
+		auto operator<=>(const RowKey &) const = default;
+	};
+	struct SampledRow {
+		RowKey key;
+		uint32_t place;
+	};
+
+	RowKey find_direction(const uint8_t *code, float *direction) const;
+	float note_crowds(std::span<const SampledRow> rows, size_t quota);
 	void learn_usual_squares();
-	uint16_t cluster_by_length(float square) const;
+	uint16_t cluster_apart(RowKey key) const;
+	uint32_t drop_copies(uint32_t rows);
 	Status add_centres(uint32_t rows, uint32_t wanted);
 	void turn_away(uint32_t home, float *direction) const;
 
@@ -76,9 +90,10 @@ private:
 	uint32_t count_ = 1, planned_ = 0, learned_ = 0;
 	uint32_t sample_size_ = 0, sample_of_regions_ = 0;
 	int8_t *sample_ = nullptr, *centres_ = nullptr; /* rounded rows */
-	float *direction_ = nullptr, *sample_squares_ = nullptr;
+	float *direction_ = nullptr;
+	SampledRow *sampled_ = nullptr;
 	float least_square_ = 0, greatest_square_ = HUGE_VALF; /* of the rows that are no outliers */
-	float *crowds_ = nullptr;                              /* their sorted squares */
+	RowKey *crowds_ = nullptr;                             /* sorted */
 	uint32_t crowd_count_ = 0;
 };
 

@@ -52,11 +52,8 @@ public:
 	bool is_tied(float deviations) const;
 	/* Whether a list in the later half of the scan had many entries that would lead, if they passed the test. */
 	bool is_among_near_rows() const { return lists_scanned() < 2 * last_near_list_; }
-	/* Whether most rows are in two lists. */
-	bool has_second_lists() const
-	{
-		return segment_.source.segment().postings > uint64_t{segment_.coded_documents()} * 3 / 2;
-	}
+	/* Whether the rows that go by their direction are in two lists. */
+	bool has_second_lists() const { return segment_.source.segment().postings > segment_.coded_documents(); }
 	bool has_lost_rows() const { return segment_.source.segment().dead > 0; }
 	uint64_t codes_scanned() const { return blocks_scanned_ * kBlockSlots; }
 

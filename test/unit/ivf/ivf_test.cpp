@@ -156,6 +156,32 @@ TEST(Ivf, IsNotSlowedByOldVersionsOfLongRows)
 	expect_cost_of_new_index(index, Metric::kInnerProduct, queries);
 }
 
+/* Each row is the sum of three words. The versions must not take the centres of the words that they share. */
+TEST(Ivf, IsNotSlowedByOldVersionsOfNeighbours)
+{
+	const std::vector<Values> words = draw_vectors(150, 96, 150, 0);
+	std::mt19937_64 random(1);
+	std::vector<Values> rows(8000, Values(96));
+	for (size_t i = 0; i < rows.size(); i++)
+		for (const size_t word : {i % words.size(), random() % words.size(), random() % words.size()})
+			std::ranges::transform(rows[i], words[word], rows[i].begin(), std::plus());
+	const size_t live = rows.size();
+	std::vector<Values> queries(rows.begin() + 1, rows.begin() + 141);
+	for (size_t i = 0; i < queries.size(); i++) {
+		const Values updated = rows[i % 20 * words.size()];
+		rows.resize(rows.size() + 10, updated);
+		std::ranges::transform(queries[i], updated, queries[i].begin(),
+							   [](float own, float near) { return std::lerp(near, own, 0.2F); });
+	}
+	for (const Metric metric : {Metric::kL2, Metric::kCosine, Metric::kInnerProduct}) {
+		DenseRows index(metric, rows);
+		ASSERT_TRUE(index.add_segment(rows).is_ok());
+		EXPECT_STREQ(index.verify().message(), "");
+		index.remove_rows([&](uint32_t row) { return row >= live; });
+		expect_cost_of_new_index(index, metric, queries);
+	}
+}
+
 TEST(Ivf, KeepsItsListOfFarRowsBesideCopiesOfTheLongest)
 {
 	std::vector<Values> rows = draw_vectors(6000, 64, 100, 0.7F);
