@@ -85,6 +85,12 @@ SELECT results_eq(format($$SELECT t, ARRAY(SELECT DISTINCT %1$s FROM (SELECT * F
 FROM unnest('{day, shelf}'::text[]) own,
 	unnest(ARRAY[$$current_setting('app.own')::int$$, $$ANY (string_to_array(current_setting('app.own'), ',')::int[])$$]) operand;
 
+-- Built-in functions depend on settings too. Zone t has the offset t hours.
+SELECT results_eq(format($$SELECT t, ARRAY(SELECT DISTINCT day FROM (SELECT * FROM page WHERE day = %s AND t = t ORDER BY v <-> q() LIMIT 5) s)
+	FROM (SELECT t, set_config('timezone', 'Etc/GMT-' || t, true) FROM generate_series(1, 3) t) outside$$, operand),
+	'SELECT t, ARRAY[t] FROM generate_series(1, 3) t', format('day = %s follows the time zone', operand))
+FROM unnest(ARRAY[$$extract(hour FROM timestamptz '2024-01-01 00:00+00')::int$$, 'extract(timezone_hour FROM current_time)::int']) operand;
+
 CREATE SEQUENCE serial;
 SELECT cmp_ok(rows_read(format($$SELECT %s, ARRAY(SELECT id FROM page WHERE day = %s ORDER BY v <-> x.v LIMIT 5)
 	FROM page x WHERE id < 20$$, target, operand), 'by_day'), '<', 1000.0, format('%s keeps the bitmap of %s', target, operand))

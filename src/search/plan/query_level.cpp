@@ -8,12 +8,10 @@
 #include "search/plan/query_level.h"
 
 extern "C" {
-#include "catalog/pg_language_d.h"
 #include "catalog/pg_proc.h"
 #include "optimizer/optimizer.h"
 #include "utils/fmgroids.h"
 #include "utils/lsyscache.h"
-#include "utils/syscache.h"
 }
 
 namespace vecext::search {
@@ -28,27 +26,18 @@ bool awaits_planning(const RelOptInfo *rel)
 		   rel->subroot == nullptr && rel->rows == 0 && rel->pathlist == NIL;
 }
 
-bool is_function_of_settings(Oid function, void *volatility)
+bool may_set(Oid function, void * /*context*/)
 {
-	if (func_volatile(function) != *static_cast<char *>(volatility))
-		return false;
-	if (function < FirstNormalObjectId)
-		return function == F_SET_CONFIG || function == F_CURRENT_SETTING_TEXT ||
-			   function == F_CURRENT_SETTING_TEXT_BOOL;
-	HeapTuple entry = SearchSysCache1(PROCOID, ObjectIdGetDatum(function));
-	const bool is_in_c = reinterpret_cast<Form_pg_proc>(GETSTRUCT(entry))->prolang == ClanguageId;
-	ReleaseSysCache(entry);
-	return !is_in_c;
+	return function < FirstNormalObjectId ? function == F_SET_CONFIG : func_volatile(function) == PROVOLATILE_VOLATILE;
 }
 
-bool uses_settings(Node *node, void *volatility)
+bool has_setter(Node *node, void *context)
 {
 	if (node == nullptr)
 		return false;
 	if (IsA(node, Query))
-		return pg::walk_query(castNode(Query, node), uses_settings, volatility, 0);
-	return check_functions_in_node(node, is_function_of_settings, volatility) ||
-		   pg::walk_expression(node, uses_settings, volatility);
+		return pg::walk_query(castNode(Query, node), has_setter, context, 0);
+	return check_functions_in_node(node, may_set, context) || pg::walk_expression(node, has_setter, context);
 }
 
 bool has_volatile_subplan(Node *node, void *context)
@@ -109,22 +98,15 @@ bool is_volatile(const PlannerInfo *root, Expr *expression)
 	return contain_volatile_functions(node) || has_volatile_subplan(node, root->glob);
 }
 
-bool may_read_settings(const void *expression)
-{
-	char volatility = PROVOLATILE_STABLE;
-	return uses_settings(static_cast<Node *>(const_cast<void *>(expression)), &volatility);
-}
-
 bool may_change_settings(const PlannerInfo *root)
 {
-	char volatility = PROVOLATILE_VOLATILE;
 	List *levels = list_copy(root->glob->subroots);
 	for (; root != nullptr; root = root->parent_root)
 		levels = lappend(levels, const_cast<PlannerInfo *>(root));
 	ListCell *cell = nullptr;
 	foreach (cell, levels)
 		if (const auto *level = static_cast<const PlannerInfo *>(lfirst(cell));
-			level != nullptr && uses_settings(reinterpret_cast<Node *>(level->parse), &volatility))
+			level != nullptr && has_setter(reinterpret_cast<Node *>(level->parse), nullptr))
 			return true;
 	return false;
 }

@@ -52,9 +52,7 @@ bool hides_rows(const PlannerInfo *root);
 /* As contain_volatile_functions(), which does not look into subqueries that are planned already. */
 bool is_volatile(const PlannerInfo *root, Expr *expression);
 
-/* Whether the expression has current_setting(), or a stable function in SQL or a procedural language. */
-bool may_read_settings(const void *expression);
-/* Whether this query, one around it or a subplan has set_config(), or a volatile function in such a language. */
+/* Whether this query, one around it or a subplan has set_config(), or a volatile function that is not built in. */
 bool may_change_settings(const PlannerInfo *root);
 
 /* PARAM_EXTERN is a parameter of a generic plan. PARAM_EXEC is a value of an outer row or of a subquery. */

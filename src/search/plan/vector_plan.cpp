@@ -388,8 +388,8 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 		.examples = goal.form.examples,
 		.by_cosine = goal.form.by_cosine,
 		.guarded = hides_rows(root),
-		.is_unstable = (root->parent_root != nullptr || has_joins(root)) && may_read_settings(quals.quals) &&
-					   may_change_settings(root),
+		.is_unstable = (root->parent_root != nullptr || has_joins(root)) &&
+					   contain_mutable_functions(reinterpret_cast<Node *>(quals.quals)) && may_change_settings(root),
 		.estimates = estimates_of(root, goal, filter, tested, answered_by_bitmaps(rel, tested, custom_plans)),
 		.matches_without_lists = filter.lists != NIL ? matches_of(root, goal, without_lists(filter.lists, tested)) : 0,
 		.spec = spec_of(root, rel, goal),

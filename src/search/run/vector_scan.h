@@ -45,7 +45,7 @@ struct ScanFacts {
 	bool examples;    /* the query is a vecquery */
 	bool by_cosine;   /* see DistanceForm */
 	bool guarded;     /* rows are hidden from the query: nothing may tell where they lie */
-	bool is_unstable; /* its quals may read a setting that changes between rescans */
+	bool is_unstable; /* the stable functions of its quals may have other results after a rescan */
 	FilterEstimates estimates;
 	double matches_without_lists; /* if some quals have lists: the rows that pass the others */
 	SearchSpec spec;
