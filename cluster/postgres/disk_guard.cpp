@@ -63,6 +63,10 @@ void DiskGuard::watch(EmbeddedServer &server, std::string conninfo)
 {
 	server_ = &server;
 	conninfo_ = std::move(conninfo);
+	{
+		const std::lock_guard lock(mutex_);
+		reserve_.keep_free(wal_.unwatched_bytes());
+	}
 	brake_.emplace(server, conninfo_, storage_ + kDataFolder, task_.stopping());
 	task_.start({"disk guard", kLongestDiskPause}, [this] { step(); });
 	task_.wake();

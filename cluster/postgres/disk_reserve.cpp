@@ -54,7 +54,7 @@ DiskReserve::DiskReserve(std::string path)
 
 bool DiskReserve::is_needed(const DiskSpace &disk) const
 {
-	return disk.total > 0 && disk.free < std::min(held_, size_ / 4);
+	return disk.total > 0 && disk.free < std::min(held_, std::max(size_ / 4, kept_free_));
 }
 
 void DiskReserve::release()

@@ -28,6 +28,8 @@ public:
 	uint64_t size() const { return size_; } /* when it is whole */
 	uint64_t held() const { return held_; }
 
+	/* It is needed with less free space than a quarter of its size, or than these bytes. */
+	void keep_free(uint64_t bytes) { kept_free_ = bytes; }
 	bool is_needed(const DiskSpace &disk) const;
 
 	/* Gives up half, so that something is left if another program takes that space too. */
@@ -38,7 +40,7 @@ public:
 
 private:
 	const std::string path_;
-	uint64_t held_, size_;
+	uint64_t held_, size_, kept_free_ = 0;
 };
 
 } /* namespace vecext::postgres */

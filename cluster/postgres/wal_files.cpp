@@ -63,16 +63,21 @@ uint64_t WalFiles::table_bytes() const
 	return sum;
 }
 
+uint64_t WalFiles::segment_bytes() const
+{
+	uint64_t megabytes = 0;
+	for_each_segment(folder_, [&](const auto &, const struct stat &file) {
+		megabytes = std::max<uint64_t>(megabytes, file.st_size >> 20);
+	});
+	return (megabytes > 0 ? megabytes : kUsualSegmentMegabytes) << 20;
+}
+
 uint64_t WalFiles::fitting_megabytes(uint64_t current) const
 {
 	const DiskSpace disk = DiskSpace::at(folder_);
 	if (disk.total == 0 || (disk.free >> 20) >= 2 * kRoomPerWalByte * kMostWalMegabytes)
 		return kMostWalMegabytes;
-	uint64_t segment = 0;
-	for_each_segment(folder_, [&](const auto &, const struct stat &file) {
-		segment = std::max<uint64_t>(segment, file.st_size >> 20);
-	});
-	const uint64_t least = 2 * (segment > 0 ? segment : kUsualSegmentMegabytes); /* PostgreSQL demands it */
+	const uint64_t least = 2 * segment_bytes() >> 20; /* PostgreSQL demands it */
 	const auto limit_for = [&](uint64_t room) {
 		return std::max(least, std::min(std::bit_floor((room >> 20) / kRoomPerWalByte), kMostWalMegabytes));
 	};

@@ -91,6 +91,10 @@ def reads_and_deletes(node):
     tap.same(count(node, "kept"), before - 1)
 
 
+def wal_bytes(node):
+    return int(node.psql("SELECT sum(size) FROM pg_ls_waldir()"))
+
+
 def never_crashed(node):
     assert "terminated by signal" not in node.log()
 
@@ -295,6 +299,44 @@ def test_random_first_reads_and_deletions_log_more_than_is_free(cluster, turn):
         rows = deletions[(seed + turn) % len(deletions)]()
         read()
     assert "No space left" not in node.log()
+    never_crashed(node)
+
+
+@pytest.mark.parametrize(("megabytes", "is_starved"), [(256, False), (640, True)])
+def test_random_statements_on_a_table_of_a_user_need_more_than_is_free(cluster, megabytes, is_starved):
+    """The larger disk has the usual segments of 16 MB. Nothing but a cancel stops a statement that adds data."""
+    del cluster.settings["postgres.shared_buffers_mb"]
+    node, draw = on_disk(cluster.single(), megabytes).start(), random.Random(os.environ.get("SEED", "1"))
+    node.psql("CREATE TABLE own (id int, body text) WITH (autovacuum_enabled = off)")
+    for part in range(5):
+        node.psql(f"INSERT INTO own SELECT generate_series({part}0000, {part}9999), repeat('x', 1900)")
+    growing = [
+        "UPDATE own SET id = id + 1",
+        "INSERT INTO own SELECT * FROM own",
+        "CREATE TABLE twin AS SELECT * FROM own",
+        "VACUUM FULL own",
+        "SELECT * FROM own ORDER BY body, id OFFSET 50000",
+    ]
+    draw.shuffle(growing)
+
+    def leave(least, most):
+        (node.storage / "foreign").unlink(missing_ok=True)
+        take_space(node, leaving=100 * MB)
+        wait_until(lambda: node.psql("CHECKPOINT") is not None and wal_bytes(node) <= 64 * MB, "a short log")
+        take_space(node, leaving=draw.randint(least, most) * MB)
+        time.sleep(0.3)
+
+    def scene():
+        return starved(node) if is_starved else contextlib.nullcontext()
+
+    leave(14, 20)
+    with scene():
+        tap.same(node.psql("SELECT count(*) FROM own"), "50000")
+    for statement in growing[:3]:
+        leave(megabytes // 8, megabytes // 7)
+        with scene():
+            assert re.search("canceling statement|could not (extend|write to) file", node.psql_error(statement))
+    node.psql("DELETE FROM own")
     never_crashed(node)
 
 
