@@ -180,7 +180,7 @@ private:
 			const Compaction next = choose(meta, goal);
 			if (next.inputs.count == 0 || !pages::has_room_to_merge(next.size.read))
 				return;
-			find_forgotten_pages(next.size);
+			recover_pages_for_merge(index_, next.size.written);
 			in_merge_context([&] {
 				CompactionWriter writer(index_, next, rules_.on_progress);
 				writer.publish(write_compaction(writer, index_, meta, next.inputs), next.inputs, [](MetaPage &) {});
@@ -189,14 +189,6 @@ private:
 			if (next.inputs.count == meta.segments.count && goal == CompactionGoal::kOneSegment)
 				goal = CompactionGoal::kBalance;
 		}
-	}
-
-	/* A crash loses part of the free space map, and the file would grow for good. Only a large merge repays a look. */
-	void find_forgotten_pages(const MergeSize &size)
-	{
-		constexpr uint64 kBlocksPerWritten = 16;
-		if (size.written * kBlocksPerWritten >= RelationGetNumberOfBlocks(index_))
-			recover_pages(index_);
 	}
 
 	static SegmentList choose_among(const SegmentList &offered, const MetaPage &meta, CompactionGoal goal)

@@ -152,4 +152,11 @@ void recover_pages(Relation index)
 	FreeSpaceMapVacuum(index);
 }
 
+void recover_pages_for_merge(Relation index, uint64 written)
+{
+	constexpr uint64 kBlocksPerWritten = 16;
+	if (written * kBlocksPerWritten >= RelationGetNumberOfBlocks(index))
+		recover_pages(index);
+}
+
 } /* namespace vecext::inverted */

@@ -31,5 +31,8 @@ PageCounts count_pages(Relation index);
 /* Frees the unlisted pages, if there are any, by reading the whole index. The caller holds
  * kWriterLock and is not merging. */
 void recover_pages(Relation index);
+/* A crash loses part of the free space map, and the file would grow for good. This calls recover_pages() if a merge
+ * that will write so many pages repays that. */
+void recover_pages_for_merge(Relation index, uint64 written);
 
 } /* namespace vecext::inverted */

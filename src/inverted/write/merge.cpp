@@ -56,6 +56,7 @@ struct Flush {
 	uint64 most_rows;
 	const SegmentList *claimed;
 	uint64 most_joined_pages = kMostFlushPages;
+	uint64 written_pages = 0; /* an estimate of fit_flush() */
 
 	SegmentList inputs_for(const MetaPage &meta, uint64 rows) const
 	{
@@ -75,6 +76,7 @@ std::optional<Flush> fit_flush(Relation index, Flush flush, const MergeSize &run
 		const PendingPart part = {flush.most_rows, static_cast<uint64>(share * static_cast<double>(backlog.pages)) + 1};
 		MergeSize size = size_of_merge(index, meta, flush.inputs_for(meta, part.rows), part);
 		size.temporary += size.temporary > 0 ? running.temporary : 0;
+		flush.written_pages = size.written;
 		const Shortage shortage = find_shortage(index, size);
 		if (shortage == Shortage::kNone && size.read <= rules.most_pages)
 			return flush;
@@ -113,6 +115,8 @@ void flush_into(Builder &builder, Relation index, const MetaPage &before, const 
 
 void flush_once(Relation index, const Flush &flush, Flushed *total)
 {
+	if (flush.claimed->count == 0)
+		recover_pages_for_merge(index, flush.written_pages);
 	const MetaPage before = read_meta(index);
 	if (is_dense(before.kind())) {
 		DenseBuilder builder(index, before);
