@@ -8,6 +8,7 @@
 extern "C" {
 #include "access/table.h"
 #include "access/tableam.h"
+#include "access/xlog.h"
 #include "pgstat.h"
 #include "postmaster/autovacuum.h"
 #include "storage/lmgr.h"
@@ -57,30 +58,43 @@ bool has_too_many_dead(Relation table, const AutovacuumRule &rule, double dead, 
 	return is_too_many(dead) && is_too_many(sample.of_rows * removable_share(table, sample.rows));
 }
 
-} /* namespace */
-
-void call_autovacuum_if_due(Relation index, const IndexMethod &method)
+/* is_due(table, rule, dead) gets the table's count of dead rows. */
+template <class IsDue> void call_autovacuum_if(Relation index, const IsDue &is_due)
 {
-	/* VACUUM skips the indexes if fewer of the table's pages have dead rows, and those may lie together. */
-	constexpr double kLeastDeadShare = 0.02;
 	constexpr double kAboveThreshold = 1.1; /* a running ANALYZE may be about to raise it */
-	constexpr size_t kSampledRows = 64;
 	const Oid id = index->rd_index->indrelid;
-	if (!AutoVacuumingActive() || RelationUsesLocalBuffers(index) || !index->rd_index->indisvalid ||
-		!ConditionalLockRelationOid(id, AccessShareLock))
+	if (!AutoVacuumingActive() || RecoveryInProgress() || RelationUsesLocalBuffers(index) ||
+		!index->rd_index->indisvalid || !ConditionalLockRelationOid(id, AccessShareLock))
 		return;
 	Relation table = table_open(id, NoLock);
 	const AutovacuumRule rule = rule_of(table);
 	const double threshold = rule.threshold(table->rd_rel->reltuples);
 	const auto dead =
 		static_cast<double>(DatumGetInt64(DirectFunctionCall1(pg_stat_get_dead_tuples, ObjectIdGetDatum(id))));
-	ItemPointerData room[kSampledRows];
-	if (rule.is_enabled && dead > kLeastDeadShare * table->rd_rel->reltuples && dead <= threshold &&
-		has_too_many_dead(table, rule, dead, method.sample_rows(index, {room, kSampledRows}))) {
+	if (rule.is_enabled && dead <= threshold && is_due(table, rule, dead)) {
 		const double missing = std::min<double>(kAboveThreshold * threshold - dead + 1, INT_MAX);
 		pgstat_update_heap_dead_tuples(table, -static_cast<int>(missing)); /* it subtracts */
 	}
 	table_close(table, AccessShareLock);
+}
+
+} /* namespace */
+
+void call_autovacuum(Relation index)
+{
+	call_autovacuum_if(index, [](Relation, const AutovacuumRule &, double) { return true; });
+}
+
+void call_autovacuum_if_due(Relation index, const IndexMethod &method)
+{
+	/* VACUUM skips the indexes if fewer of the table's pages have dead rows, and those may lie together. */
+	constexpr double kLeastDeadShare = 0.02;
+	constexpr size_t kSampledRows = 64;
+	call_autovacuum_if(index, [&](Relation table, const AutovacuumRule &rule, double dead) {
+		ItemPointerData room[kSampledRows];
+		return dead > kLeastDeadShare * table->rd_rel->reltuples &&
+			   has_too_many_dead(table, rule, dead, method.sample_rows(index, {room, kSampledRows}));
+	});
 }
 
 } /* namespace vecext::pages */

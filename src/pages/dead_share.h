@@ -1,5 +1,5 @@
 /*
- * dead_share.h: calls autovacuum for an index that has only some of its table's rows.
+ * dead_share.h: calls autovacuum for an index that needs it sooner than its table.
  *
  * Autovacuum compares the dead rows with all rows of the table. If most rows are NULL or fail the index's predicate,
  * every vector can be replaced several times before it comes. So its rule is applied to a sample of the index's rows.
@@ -12,7 +12,8 @@
 
 namespace vecext::pages {
 
-/* The caller has locked the index. It does nothing if that would mean to wait for the table, or if autovacuum is off. */
+/* The caller has locked the index. Both do nothing if that would mean to wait for the table, or if autovacuum is off. */
+void call_autovacuum(Relation index);
 void call_autovacuum_if_due(Relation index, const IndexMethod &method);
 
 } /* namespace vecext::pages */

@@ -14,6 +14,7 @@ extern "C" {
 
 #include "pages/dead_share.h"
 #include "pages/locks.h"
+#include "workers/budget.h"
 #include "workers/job.h"
 
 namespace vecext::pages {
@@ -80,8 +81,11 @@ void remind_of_merge(Relation index)
 {
 	static int64 asked_at[127];
 	const int64 now = GetCurrentTimestamp() / USECS_PER_SEC;
-	if (std::exchange(asked_at[RelationGetRelid(index) % lengthof(asked_at)], now) != now)
-		ask_for_merge(index);
+	if (std::exchange(asked_at[RelationGetRelid(index) % lengthof(asked_at)], now) == now)
+		return;
+	ask_for_merge(index);
+	if (workers::worker_slots() == 0)
+		call_autovacuum(index);
 }
 
 } /* namespace vecext::pages */

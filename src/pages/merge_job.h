@@ -26,7 +26,8 @@ void ask_for_merge(Relation index, uint32 pause_milliseconds = 0);
 /* Whether a merge waits for such a pause now. */
 bool is_merge_put_off(Relation index);
 
-/* For searches. A backend asks once a second at most, because the worker may be unable to do anything. */
+/* For searches. A backend asks once a second at most, because the worker may be unable to do anything. On a server
+ * without slots for workers, it calls autovacuum. */
 void remind_of_merge(Relation index);
 
 } /* namespace vecext::pages */

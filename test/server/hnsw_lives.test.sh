@@ -26,7 +26,8 @@ if in_long_run "fresh lives, with large tables, real embeddings and targets of r
 	# Codes cannot order the far queries of these large tables. In 12005, invisible rows also use up a quota.
 	seeds+=" 12002 12005"
 	# In 31031, a crash loses the free space map. In 41075, versions of neighbours crowd the sample of k-means.
-	seeds+=" inverted:31031 inverted:41075"
+	# In 41059, no worker merges the last rows of a new model, and NULLs keep autovacuum away.
+	seeds+=" inverted:31031 inverted:41075 hnsw:41059"
 	require_embeddings
 fi
 read -ra lives <<<"${LIVES:-$seeds}"
