@@ -24,20 +24,29 @@ struct Resource {
 constexpr Resource kMemory = {"Resident memory", "memory", "memory", "max_resident_memory_percent"};
 constexpr Resource kDisk = {"Disk", "capacity", "disk", "max_disk_usage_percent"};
 
-[[noreturn]] void refuse_over_quota(const Resource &resource, const Percent &used, const Percent &maximum)
+uint8_t release_margin(const model::QuotaConfig &config)
 {
-	throw model::Error(model::ErrorKind::kInsufficientStorage,
-					   std::string(resource.usage) + " usage is at " + std::to_string(*used) + "% of total " +
-						   resource.of + ", exceeding the configured limit of " + std::to_string(*maximum) +
-						   "%. Help: Reduce " + resource.name +
-						   " usage (e.g. delete points or drop collections), or raise `" + resource.setting +
-						   "` in the global quota config.");
+	return config.release_margin_percent.value_or(model::QuotaConfig::kDefaultReleaseMargin);
+}
+
+/* The first sentences are Qdrant's, which clients may match. */
+[[noreturn]] void refuse_over_quota(const Resource &resource, int used, int maximum, int margin)
+{
+	std::string text = std::string(resource.usage) + " usage is at " + std::to_string(used) + "% of total " +
+					   resource.of + ", exceeding the configured limit of " + std::to_string(maximum) +
+					   "%. Help: Reduce " + resource.name +
+					   " usage (e.g. delete points or drop collections), or raise `" + resource.setting +
+					   "` in the global quota config.";
+	if (used < maximum)
+		text += " The limit was reached earlier, so usage must fall to " +
+				std::to_string(std::max(maximum - margin, 0)) + "%.";
+	throw model::Error(model::ErrorKind::kInsufficientStorage, text);
 }
 
 /* Deleted points must count as free from where a refusal would end. */
 void announce_to_guard(const model::QuotaConfig &config)
 {
-	const int margin = config.release_margin_percent.value_or(model::QuotaConfig::kDefaultReleaseMargin);
+	const int margin = release_margin(config);
 	const int percent = config.enabled && config.max_disk_usage_percent ? *config.max_disk_usage_percent - margin : 100;
 	postgres::set_disk_quota(static_cast<uint8_t>(std::clamp(percent, 0, 100)));
 }
@@ -98,9 +107,10 @@ void Quota::check_growth()
 	const std::lock_guard lock(mutex_);
 	refresh();
 	if (exceeded_.resident_memory)
-		refuse_over_quota(kMemory, usage_.resident_memory_percent, config_.max_resident_memory_percent);
+		refuse_over_quota(kMemory, *usage_.resident_memory_percent, *config_.max_resident_memory_percent,
+						  release_margin(config_));
 	if (exceeded_.disk_usage)
-		refuse_over_quota(kDisk, usage_.disk_usage_percent, config_.max_disk_usage_percent);
+		refuse_over_quota(kDisk, *usage_.disk_usage_percent, *config_.max_disk_usage_percent, release_margin(config_));
 }
 
 void Quota::refresh()
@@ -110,7 +120,7 @@ void Quota::refresh()
 		return;
 	usage_ = measure_ ? measure_() : model::QuotaUsage();
 	measured_ = now;
-	const uint8_t margin = config_.release_margin_percent.value_or(model::QuotaConfig::kDefaultReleaseMargin);
+	const uint8_t margin = release_margin(config_);
 	const auto over = [&](const Percent &used, const Percent &maximum, bool before) {
 		return config_.enabled && quota_exceeded(used, maximum, margin, before);
 	};

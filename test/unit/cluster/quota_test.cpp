@@ -5,6 +5,8 @@
 
 #include <gtest/gtest.h>
 
+#include <thread>
+
 #include "model/error.h"
 
 namespace vecext::collection {
@@ -73,6 +75,17 @@ TEST(Quota, ReleasesBelowTheMarginOnly)
 	EXPECT_TRUE(quota_exceeded(80, 80, 5, false));
 	EXPECT_FALSE(quota_exceeded(std::nullopt, 80, 5, true));
 	EXPECT_FALSE(quota_exceeded(100, std::nullopt, 5, true));
+}
+
+TEST(Quota, SaysWhyItRefusesBelowItsMaximum)
+{
+	uint8_t used = 90;
+	Quota quota(memory_quota(80, 5), [&used] { return model::QuotaUsage{used, 0}; });
+	EXPECT_TRUE(refusal(quota).ends_with("quota config."));
+	used = 78;
+	while (quota.usage().resident_memory_percent != used)
+		std::this_thread::sleep_for(std::chrono::milliseconds(50));
+	EXPECT_TRUE(refusal(quota).ends_with("so usage must fall to 75%.")) << refusal(quota);
 }
 
 TEST(Quota, MeasuresAgainWhenItChanges)
