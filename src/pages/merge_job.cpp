@@ -14,6 +14,7 @@ extern "C" {
 
 #include "pages/dead_share.h"
 #include "pages/locks.h"
+#include "pages/merge_room.h"
 #include "workers/budget.h"
 #include "workers/job.h"
 
@@ -84,7 +85,7 @@ void remind_of_merge(Relation index)
 	if (std::exchange(asked_at[RelationGetRelid(index) % lengthof(asked_at)], now) == now)
 		return;
 	ask_for_merge(index);
-	if (workers::worker_slots() == 0)
+	if (workers::worker_slots() == 0 && has_room_to_merge())
 		call_autovacuum(index);
 }
 
