@@ -62,6 +62,7 @@ extern "C" {
 #include "search/plan/unread_distance.h"
 #include "search/plan/vector_path.h"
 #include "search/run/lazy_merge.h"
+#include "search/run/vector_scan.h"
 #include "versions/text_indexes.h"
 #include "workers/launcher.h"
 #include "workers/shared_state.h"
@@ -201,10 +202,12 @@ void on_executor_start(QueryDesc *query, int flags)
 }
 
 /* The arguments differ between versions of PostgreSQL. */
-template <class... Arguments> void on_executor_run(Arguments... arguments)
+template <class... Arguments> void on_executor_run(QueryDesc *query, Arguments... arguments)
 {
+	if (query->already_executed)
+		search::note_resumed_statement();
 	const pg::PathScope path = pg::enter_path_for_plan();
-	(earlier_hooks.executor_run ? earlier_hooks.executor_run : standard_ExecutorRun)(arguments...);
+	(earlier_hooks.executor_run ? earlier_hooks.executor_run : standard_ExecutorRun)(query, arguments...);
 	pg::leave_application_path(path);
 }
 

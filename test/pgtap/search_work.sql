@@ -91,6 +91,26 @@ SELECT results_eq(format($$SELECT t, ARRAY(SELECT DISTINCT day FROM (SELECT * FR
 	'SELECT t, ARRAY[t] FROM generate_series(1, 3) t', format('day = %s follows the time zone', operand))
 FROM unnest(ARRAY[$$extract(hour FROM timestamptz '2024-01-01 00:00+00')::int$$, 'extract(timezone_hour FROM current_time)::int']) operand;
 
+-- A setting can also change between two FETCH commands.
+CREATE FUNCTION fetched(statement text) RETURNS SETOF int[] LANGUAGE plpgsql AS $$
+DECLARE
+	found refcursor;
+	days int[];
+BEGIN
+	OPEN found FOR EXECUTE statement;
+	FOR day IN 1..3 LOOP
+		PERFORM set_config('app.own', day::text, true);
+		FETCH found INTO days;
+		RETURN NEXT days;
+	END LOOP;
+	CLOSE found;
+END $$;
+SELECT results_eq(format('SELECT fetched(%L)', format($$SELECT ARRAY(SELECT DISTINCT %1$s FROM
+	(SELECT * FROM page WHERE %1$s = %2$s AND t = t ORDER BY v <-> q() LIMIT 5) s) FROM generate_series(1, 3) t$$, own, operand)),
+	'SELECT ARRAY[t] FROM generate_series(1, 3) t', format('%s = %s follows the setting in a cursor', own, operand))
+FROM unnest('{day, shelf}'::text[]) own,
+	unnest(ARRAY[$$current_setting('app.own')::int$$, $$ANY (string_to_array(current_setting('app.own'), ',')::int[])$$]) operand;
+
 CREATE SEQUENCE serial;
 SELECT cmp_ok(rows_read(format($$SELECT %s, ARRAY(SELECT id FROM page WHERE day = %s ORDER BY v <-> x.v LIMIT 5)
 	FROM page x WHERE id < 20$$, target, operand), 'by_day'), '<', 1000.0, format('%s keeps the bitmap of %s', target, operand))

@@ -382,14 +382,16 @@ Plan *plan_vector_scan(PlannerInfo *root, RelOptInfo *rel, CustomPath *path, Lis
 	scan->custom_exprs =
 		list_insert_nth(list_copy(lsecond_node(List, path->custom_private)), kTermsExpression, quals.terms);
 	scan->custom_exprs = list_insert_nth(scan->custom_exprs, kRecheckExpression, recheck);
+	const bool reads_settings = (root->parent_root != nullptr || has_joins(root)) &&
+								contain_mutable_functions(reinterpret_cast<Node *>(quals.quals));
 	const ScanFacts facts = {
 		.index = goal.form.index->indexoid,
 		.inverted = !is_hnsw(goal.form.index),
 		.examples = goal.form.examples,
 		.by_cosine = goal.form.by_cosine,
 		.guarded = hides_rows(root),
-		.is_unstable = (root->parent_root != nullptr || has_joins(root)) &&
-					   contain_mutable_functions(reinterpret_cast<Node *>(quals.quals)) && may_change_settings(root),
+		.reads_settings = reads_settings,
+		.changes_settings = reads_settings && may_change_settings(root),
 		.estimates = estimates_of(root, goal, filter, tested, answered_by_bitmaps(rel, tested, custom_plans)),
 		.matches_without_lists = filter.lists != NIL ? matches_of(root, goal, without_lists(filter.lists, tested)) : 0,
 		.spec = spec_of(root, rel, goal),

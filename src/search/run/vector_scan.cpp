@@ -37,6 +37,8 @@ namespace vecext::search {
 
 namespace {
 
+uint64 resumed_statements = 0;
+
 struct VectorScanState {
 	CustomScanState css; /* first */
 	VectorScanPlan plan;
@@ -51,8 +53,9 @@ struct VectorScanState {
 	FilteredSearch search;
 	ListFilter lists;
 	VolatileQuals volatiles;
-	ExprState *recheck;       /* null unless the node runs for EvalPlanQual */
-	uint64 rejected_reported; /* of stats.rows_rejected, to the instrumentation */
+	ExprState *recheck;        /* null unless the node runs for EvalPlanQual */
+	uint64 rejected_reported;  /* of stats.rows_rejected, to the instrumentation */
+	uint64 resumed_statements; /* at the last rescan */
 	MergedScan merged;
 	ExprState *sort_key;                  /* of that merge, from `measured`; null until it is needed */
 	std::optional<double> least_distance; /* the last bound for it */
@@ -175,6 +178,7 @@ void begin_scan(CustomScanState *node, EState *estate, int eflags)
 	FilteredSearch *search = &state->search;
 	const CustomScan *plan = plan_of(node);
 	state->plan = decode_plan(plan->custom_private);
+	state->resumed_statements = resumed_statements;
 	use_table_slot(state, estate);
 	project_measured(state, estate);
 	state->query = ExecInitExpr(static_cast<Expr *>(linitial(plan->custom_exprs)), &node->ss.ps);
@@ -407,7 +411,9 @@ void rescan(CustomScanState *node)
 		ExecReScan(&node->ss.ps); /* which tells the subplans, and comes back here */
 		return;
 	}
-	const bool is_outdated = state->lists.rescan(state->plan.is_unstable) || state->plan.is_unstable;
+	const bool was_resumed = std::exchange(state->resumed_statements, resumed_statements) != resumed_statements;
+	const bool is_unstable = state->plan.reads_settings && (state->plan.changes_settings || was_resumed);
+	const bool is_outdated = state->lists.rescan(is_unstable) || is_unstable;
 	ListCell *cell;
 	foreach (cell, node->custom_ps)
 		UpdateChangedParamSet(static_cast<PlanState *>(lfirst(cell)), node->ss.ps.chgParam);
@@ -503,6 +509,11 @@ constexpr CustomExecMethods exec_methods =
 } /* namespace */
 
 const CustomScanMethods vector_scan_methods = {"Vector Search", create_state<VectorScanState, exec_methods>};
+
+void note_resumed_statement()
+{
+	resumed_statements++;
+}
 
 Expr *order_of_vector_scan(const Plan *plan)
 {

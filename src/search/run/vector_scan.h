@@ -41,11 +41,12 @@ constexpr int kNoQual = -1;
 
 struct ScanFacts {
 	Oid index;
-	bool inverted;    /* else it is an hnsw index */
-	bool examples;    /* the query is a vecquery */
-	bool by_cosine;   /* see DistanceForm */
-	bool guarded;     /* rows are hidden from the query: nothing may tell where they lie */
-	bool is_unstable; /* the stable functions of its quals may have other results after a rescan */
+	bool inverted;         /* else it is an hnsw index */
+	bool examples;         /* the query is a vecquery */
+	bool by_cosine;        /* see DistanceForm */
+	bool guarded;          /* rows are hidden from the query: nothing may tell where they lie */
+	bool reads_settings;   /* its quals have stable functions, and it may be rescanned */
+	bool changes_settings; /* its statement may change their results; see may_change_settings() */
 	FilterEstimates estimates;
 	double matches_without_lists; /* if some quals have lists: the rows that pass the others */
 	SearchSpec spec;
@@ -62,6 +63,9 @@ List *encode_plan(const VectorScanPlan &plan);
 VectorScanPlan decode_plan(const List *encoded);
 
 extern const CustomScanMethods vector_scan_methods;
+
+/* For each FETCH of a cursor after the first. Settings may have changed meanwhile, so rescans list their rows again. */
+void note_resumed_statement();
 
 /* The distance that a plan node of this kind gives its rows in the order of; null where
  * there is none, or the node is another. */
