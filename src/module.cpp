@@ -9,6 +9,7 @@
 
 extern "C" {
 #include "catalog/objectaccess.h"
+#include "catalog/pg_largeobject_d.h"
 #include "optimizer/plancat.h"
 #include "optimizer/planner.h"
 #include "storage/ipc.h"
@@ -16,6 +17,7 @@ extern "C" {
 #include "utils/selfuncs.h"
 }
 
+#include "guards/disk_room.h"
 #include "guards/name_clashes.h"
 #include "foreign/exchanged_tables.h"
 #include "foreign/local_reads.h"
@@ -82,6 +84,7 @@ struct {
 	set_join_pathlist_hook_type join_pathlist;
 	create_upper_paths_hook_type upper_paths;
 	ExplainOneQuery_hook_type explain;
+	ExecutorCheckPerms_hook_type permissions;
 	ExecutorStart_hook_type executor_start;
 	ExecutorRun_hook_type executor_run;
 	ExecutorEnd_hook_type executor_end;
@@ -186,6 +189,14 @@ void on_explain(Query *query, int options, IntoClause *into, ExplainState *es, c
 		es, [](void *call) { (*static_cast<decltype(explain) *>(call))(); }, &explain);
 }
 
+/* COPY calls it too. The arguments differ between versions of PostgreSQL. */
+template <class... Arguments> bool on_permissions(Arguments... arguments)
+{
+	guards::watch_disk();
+	pg::for_each_written_table(guards::require_room_for_rows, arguments...);
+	return !earlier_hooks.permissions || earlier_hooks.permissions(arguments...);
+}
+
 void on_executor_start(QueryDesc *query, int flags)
 {
 	foreign::refuse_exchanged_tables(query);
@@ -221,6 +232,8 @@ void on_object_access(ObjectAccessType access, Oid catalog, Oid id, int column, 
 {
 	if (earlier_hooks.object_access)
 		earlier_hooks.object_access(access, catalog, id, column, argument);
+	if (access == OAT_POST_CREATE && column == 0 && (catalog == RelationRelationId || catalog == LargeObjectRelationId))
+		guards::require_room_for_object(static_cast<const ObjectAccessPostCreate *>(argument)->is_internal);
 	if (catalog != RelationRelationId || column != 0)
 		return;
 	if (access == OAT_POST_CREATE) {
@@ -281,6 +294,8 @@ void set_hooks()
 	earlier_hooks.executor_end = std::exchange(ExecutorEnd_hook, on_executor_end);
 	earlier_hooks.object_access = std::exchange(object_access_hook, on_object_access);
 	if (process_shared_preload_libraries_in_progress) {
+		earlier_hooks.permissions =
+			std::exchange(ExecutorCheckPerms_hook, ExecutorCheckPerms_hook_type{on_permissions});
 		earlier_hooks.log = std::exchange(emit_log_hook, on_log);
 		earlier_hooks.shmem_request = std::exchange(shmem_request_hook, on_shmem_request);
 		earlier_hooks.shmem_startup = std::exchange(shmem_startup_hook, on_shmem_startup);

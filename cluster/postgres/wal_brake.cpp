@@ -22,15 +22,10 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::chrono::milliseconds kBetweenSignals{2};
-constexpr uint64_t kLeastGrowth = 256 << 10;
 
 constexpr char kLaterCheckpoint[] = "SELECT pg_sleep(0.02); CHECKPOINT";
 constexpr char kCancelStatements[] = "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' "
 									 "AND backend_type <> 'walsender' AND pid <> pg_backend_pid()";
-constexpr char kCancelWriters[] =
-	"SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE state = 'active' AND application_name !~ '^vecextd' "
-	"AND backend_type IN ('client backend', 'parallel worker') "
-	"AND (backend_xid IS NOT NULL OR pid::text IN (SELECT substring(name FROM '[0-9]+') FROM pg_ls_tmpdir()))";
 
 /* A length of 0 has no end. The lock belongs to the descriptor, since other threads open and close that folder. */
 int lock_range(const files::Directory &folder, short type, off_t start, off_t length)
@@ -66,7 +61,7 @@ WalBrake::~WalBrake() = default;
 
 void WalBrake::rest()
 {
-	least_wal_ = most_room_ = table_bytes_ = UINT64_MAX;
+	least_wal_ = UINT64_MAX;
 	connection_.reset();
 	wal_.forget_segments();
 	server_.keep_wal(KeptWal::kAll);
@@ -82,7 +77,6 @@ void WalBrake::look(const DiskSpace &disk)
 		next_connecting_ = Clock::now() + 3s;
 	wal_.empty_removed_segments();
 	const uint64_t wal = wal_.bytes();
-	stop_growing_tables(disk, wal);
 	least_wal_ = disk.free < disk.headroom() ? std::min(least_wal_, wal) : wal;
 	if (wal - least_wal_ <= std::min(disk.headroom() / 8, disk.free / 4))
 		return;
@@ -92,23 +86,6 @@ void WalBrake::look(const DiskSpace &disk)
 		shorten_log();
 	least_wal_ = wal_.bytes();
 	grant_room();
-}
-
-/* Measuring the tables is slow. So it waits until something other than the log has taken space. */
-void WalBrake::stop_growing_tables(const DiskSpace &disk, uint64_t wal)
-{
-	const uint64_t room = disk.free + wal, step = std::min(disk.headroom(), disk.free) / 8 + kLeastGrowth;
-	if (disk.free >= disk.headroom()) {
-		most_room_ = table_bytes_ = UINT64_MAX;
-		return;
-	}
-	most_room_ = std::max(most_room_, room);
-	if (room + step > most_room_)
-		return;
-	most_room_ = room;
-	const uint64_t now = wal_.table_bytes(), before = std::exchange(table_bytes_, now);
-	if (now > before && now - before > step / 2 && disk.free < disk.headroom() / 4 * 3 && connect())
-		run_while_paused(kCancelWriters);
 }
 
 /* Until the next look, sessions may take a quarter of what is free. They begin no segment that may not fit. With so

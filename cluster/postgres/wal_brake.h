@@ -9,8 +9,7 @@
  *  3. If the log stays, wal_keep_size is 0 until the disk has room. Later, stalled slots lose their segments.
  *  4. If the log still stays, the running statements are cancelled.
  *
- * A user's statement can also fill the disk with its own tables or temporary files. So if those grow within the headroom,
- * users' statements that have written or spilled are cancelled. Sessions get no more room until that is done.
+ * Users' statements that fill the disk with tables or temporary files stop themselves (src/guards/disk_room.h).
  *
  * For one thread.
  */
@@ -44,7 +43,6 @@ private:
 
 	void rest();
 	void grant_room();
-	void stop_growing_tables(const DiskSpace &disk, uint64_t wal);
 	void shorten_log();
 	bool stays_in_the_way(std::chrono::milliseconds patience);
 	bool is_log_in_the_way() const;
@@ -58,8 +56,6 @@ private:
 	WalFiles wal_;
 	const files::Directory folder_; /* it holds the lock */
 	const uint64_t unwatched_bytes_;
-	uint64_t most_room_ = UINT64_MAX;        /* free space and log, since the tables were measured */
-	uint64_t table_bytes_ = UINT64_MAX;      /* at that time */
 	uint64_t least_wal_ = UINT64_MAX;        /* since the headroom was last free, or the last pause */
 	std::unique_ptr<Connection> connection_; /* opened early, since sessions may take the last connections */
 	Clock::time_point next_connecting_{};

@@ -25,7 +25,7 @@ public:
 	explicit WalFiles(const std::string &data) : folder_(data + "/pg_wal"), tables_(data + "/base") {}
 
 	uint64_t bytes() const;
-	uint64_t table_bytes() const; /* with indexes and temporary files; it visits every file */
+	uint64_t table_bytes() const; /* with indexes; it visits every file */
 	uint64_t segment_bytes() const;
 
 	/* What the log can still take after a session has found room: a segment, and buffers of that size. */

@@ -20,8 +20,6 @@ namespace vecext::guards {
 
 namespace {
 
-constexpr char kStorageSchema[] = "qdrant_storage";
-
 /* The owners of the tables of shards, which are named like c12_s0. It needs no privilege on vecextd's catalog. */
 List *owners_of_shards(Oid storage)
 {

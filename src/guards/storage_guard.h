@@ -10,6 +10,8 @@
 
 namespace vecext::guards {
 
+inline constexpr char kStorageSchema[] = "qdrant_storage";
+
 /* Raises an error if DROP SCHEMA, DROP EXTENSION or DROP OWNED is about to do so. `schema` holds the extension. */
 void refuse_loss_of_collections(Oid extension, Oid schema, const Node *command);
 

@@ -299,6 +299,28 @@ inline void require_privilege([[maybe_unused]] Query *query, RangeTblEntry *tabl
 #endif
 }
 
+/* Takes the arguments of ExecutorCheckPerms_hook. It calls visit(Oid) for each table that gets new rows or versions. */
+template <class Visit>
+void for_each_written_table(Visit visit, [[maybe_unused]] List *tables,
+#if PG_VERSION_NUM >= 160000
+							List *permissions,
+#endif
+							bool /*raises*/)
+{
+	ListCell *cell = nullptr;
+#if PG_VERSION_NUM >= 160000
+	using Entry = RTEPermissionInfo;
+#else
+	using Entry = RangeTblEntry;
+	List *permissions = tables;
+#endif
+	foreach (cell, permissions)
+		if (const auto *entry = static_cast<const Entry *>(lfirst(cell));
+			(entry->requiredPerms & ACL_INSERT) ||
+			((entry->requiredPerms & ACL_UPDATE) && entry->updatedCols != nullptr))
+			visit(entry->relid);
+}
+
 /* For a query whose tables are copied from the range table of `from`: they need the same privileges. */
 inline void share_privileges([[maybe_unused]] const Query *from, [[maybe_unused]] Query *to)
 {

@@ -32,6 +32,7 @@ volatile sig_atomic_t is_asked = false; /* the pending report is ours */
 volatile sig_atomic_t is_waiting = false;
 volatile sig_atomic_t hidden_level = 0; /* of log_min_messages, until the report begins */
 bool is_own_report = false;
+bool is_embedded = false;
 int folder = -1; /* kPauseFolder; the postmaster does not open it */
 
 /* Safe in a signal handler. If the free space is unknown, only a pause counts. */
@@ -121,11 +122,17 @@ void obey_session_pauses()
 {
 	if (!process_shared_preload_libraries_in_progress || getenv(kPauseVariable) == nullptr)
 		return;
+	is_embedded = true;
 	pthread_atfork(nullptr, nullptr, watch_segments);
 	struct sigaction action = {};
 	action.sa_handler = ask_for_report;
 	action.sa_flags = SA_RESTART;
 	sigaction(kPauseSignal, &action, nullptr);
+}
+
+bool is_embedded_server()
+{
+	return is_embedded;
 }
 
 } /* namespace vecext::pg */

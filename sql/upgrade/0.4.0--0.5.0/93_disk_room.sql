@@ -1,4 +1,4 @@
--- For the triggers on a single node's views (src/pages/merge_room.cpp).
+-- For the triggers on a single node's views (src/guards/disk_room.cpp).
 
 CREATE OR REPLACE FUNCTION vecext_has_room(relation regclass) RETURNS boolean
 	AS 'MODULE_PATHNAME', 'vecext_has_room' LANGUAGE C STRICT;

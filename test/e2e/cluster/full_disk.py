@@ -304,7 +304,7 @@ def test_random_first_reads_and_deletions_log_more_than_is_free(cluster, turn):
 
 @pytest.mark.parametrize(("megabytes", "is_starved"), [(256, False), (640, True)])
 def test_random_statements_on_a_table_of_a_user_need_more_than_is_free(cluster, megabytes, is_starved):
-    """The larger disk has the usual segments of 16 MB. Nothing but a cancel stops a statement that adds data."""
+    """The larger disk has the usual segments of 16 MB. No statement may find the disk empty."""
     del cluster.settings["postgres.shared_buffers_mb"]
     node, draw = on_disk(cluster.single(), megabytes).start(), random.Random(os.environ.get("SEED", "1"))
     node.psql("CREATE TABLE own (id int, body text) WITH (autovacuum_enabled = off)")
@@ -335,8 +335,46 @@ def test_random_statements_on_a_table_of_a_user_need_more_than_is_free(cluster, 
     for statement in growing[:3]:
         leave(megabytes // 8, megabytes // 7)
         with scene():
-            assert re.search("canceling statement|could not (extend|write to) file", node.psql_error(statement))
+            assert re.search("canceling statement|disk is almost full", node.psql_error(statement))
     node.psql("DELETE FROM own")
+    never_crashed(node)
+
+
+def test_random_small_statements_of_a_user_go_on_after_errors(cluster):
+    """Each ends before a cancel could reach it. Together they would need twice the free space and the reserve."""
+    del cluster.settings["postgres.shared_buffers_mb"]
+    node, draw = on_disk(cluster.single(), 256).start(), random.Random(os.environ.get("SEED", "1"))
+    rows = "SELECT 1 AS id, repeat('x', 1900) AS body FROM generate_series(1, 50)"
+    node.psql(f"""CREATE TABLE own WITH (autovacuum_enabled = off) AS {rows} WITH NO DATA;
+        CREATE TABLE changed WITH (autovacuum_enabled = off) AS {rows};
+        CREATE TABLE parted (LIKE own) PARTITION BY LIST (id); CREATE TABLE part PARTITION OF parted DEFAULT;
+        CREATE VIEW front AS SELECT 1 AS id;
+        CREATE FUNCTION add() RETURNS void LANGUAGE sql AS $$INSERT INTO own {rows}$$;
+        CREATE FUNCTION adds() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM add(); RETURN NEW; END';
+        CREATE TRIGGER adds INSTEAD OF INSERT ON front FOR EACH ROW EXECUTE FUNCTION adds();
+        INSERT INTO own SELECT 0, repeat('x', 1900) FROM generate_series(1, 20000)""")
+    growing = [
+        f"INSERT INTO own {rows};",
+        f"INSERT INTO parted {rows};",
+        "INSERT INTO front VALUES (1);",
+        "UPDATE changed SET id = id + 1;",
+        "SELECT add();",
+        "COPY own FROM STDIN;\n" + f"1\t{'x' * 1900}\n" * 50 + "\\.",
+        f"CREATE TABLE own_NUMBER AS {rows};",
+    ]
+    take_space(node, leaving=40 * MB)
+    script = "\n".join(draw.choice(growing).replace("NUMBER", str(n)) for n in range(1200))
+    psql = [f"{os.environ['STAGE_BIN']}/psql", "-XAtq", node.conninfo]
+    errors = subprocess.run(psql, input=script, check=False, capture_output=True, text=True, timeout=200).stderr
+    never_crashed(node)
+    assert "the disk is almost full" in errors, errors[:500]
+    assert "the disk is almost full" in node.psql_error(growing[0])
+    tap.same(node.psql("SELECT count(*) FROM (SELECT FROM own WHERE id = 0 LIMIT 5 FOR UPDATE) AS locked"), "5")
+
+    node.psql("DELETE FROM own")
+    node.psql("VACUUM own")
+    wait_until(lambda: node.psql("CHECKPOINT") is not None and shutil.disk_usage(node.storage).free > 40 * MB, "room")
+    node.psql(growing[0])
     never_crashed(node)
 
 
