@@ -9,7 +9,6 @@
 
 extern "C" {
 #include "catalog/objectaccess.h"
-#include "catalog/pg_largeobject_d.h"
 #include "optimizer/plancat.h"
 #include "optimizer/planner.h"
 #include "storage/ipc.h"
@@ -192,7 +191,6 @@ void on_explain(Query *query, int options, IntoClause *into, ExplainState *es, c
 /* COPY calls it too. The arguments differ between versions of PostgreSQL. */
 template <class... Arguments> bool on_permissions(Arguments... arguments)
 {
-	guards::watch_disk();
 	pg::for_each_written_table(guards::require_room_for_rows, arguments...);
 	return !earlier_hooks.permissions || earlier_hooks.permissions(arguments...);
 }
@@ -232,8 +230,7 @@ void on_object_access(ObjectAccessType access, Oid catalog, Oid id, int column, 
 {
 	if (earlier_hooks.object_access)
 		earlier_hooks.object_access(access, catalog, id, column, argument);
-	if (access == OAT_POST_CREATE && column == 0 && (catalog == RelationRelationId || catalog == LargeObjectRelationId))
-		guards::require_room_for_object(static_cast<const ObjectAccessPostCreate *>(argument)->is_internal);
+	guards::require_room_for_access(access, catalog, id, argument);
 	if (catalog != RelationRelationId || column != 0)
 		return;
 	if (access == OAT_POST_CREATE) {

@@ -15,9 +15,12 @@ extern "C" {
 #include "access/xact.h"
 #include "catalog/namespace.h"
 #include "catalog/objectaddress.h"
+#include "catalog/pg_largeobject_d.h"
+#include "catalog/pg_type_d.h"
 #include "executor/instrument.h"
 #include "storage/freespace.h"
-#include "utils/fmgrprotos.h"
+#include "tcop/pquery.h"
+#include "utils/backend_status.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 }
@@ -62,7 +65,7 @@ bool has_room(Relation table, uint64_t free)
 
 bool is_judged_session()
 {
-	return pg::is_embedded_server() && (MyBackendType == B_BACKEND || IsParallelWorker()) &&
+	return pg::is_embedded_server() && IsNormalProcessingMode() && (MyBackendType == B_BACKEND || IsParallelWorker()) &&
 		   !std::string_view(application_name).starts_with("vecextd");
 }
 
@@ -70,11 +73,14 @@ bool is_judged_session()
 volatile TimestampTz growing_statement = 0;
 volatile uint64_t cancel_below = 0; /* free bytes */
 
+bool is_growing()
+{
+	return growing_statement == GetCurrentStatementStartTimestamp();
+}
+
 /* A statement that begins within the kept space gets a share of the rest, since its WAL needs some. */
 void note_growth(uint64_t free)
 {
-	if (growing_statement == GetCurrentStatementStartTimestamp())
-		return;
 	cancel_below = std::min(least_free_bytes(), free / 8 * 5);
 	growing_statement = GetCurrentStatementStartTimestamp();
 }
@@ -87,9 +93,12 @@ void cancel_if_disk_fills(int /*signal*/)
 	const int saved_errno = errno;
 	const TimestampTz statement = GetCurrentStatementStartTimestamp();
 	const bool is_same = std::exchange(last_statement, statement) == statement;
-	if (std::exchange(last_spilled, pgBufferUsage.temp_blks_written) != pgBufferUsage.temp_blks_written && is_same)
+	const bool has_spilled =
+		std::exchange(last_spilled, pgBufferUsage.temp_blks_written) != pgBufferUsage.temp_blks_written;
+	const bool builds_index = MyBEEntry != nullptr && MyBEEntry->st_progress_command == PROGRESS_COMMAND_CREATE_INDEX;
+	if (((has_spilled && is_same) || builds_index) && !is_growing())
 		note_growth(pages::free_disk_bytes());
-	if (growing_statement == statement && pages::free_disk_bytes() < cancel_below) {
+	if (is_growing() && pages::free_disk_bytes() < cancel_below) {
 		growing_statement = 0;
 		QueryCancelPending = true;
 		InterruptPending = true;
@@ -105,13 +114,11 @@ void cancel_if_disk_fills(int /*signal*/)
 			errhint("Delete rows and run VACUUM, drop a table, or enlarge the disk."));
 }
 
-} /* namespace */
-
 void watch_disk()
 {
 	constexpr itimerval kEveryTick = {{0, 1000}, {0, 1000}}; /* the kernel rounds it up */
 	static bool is_watching = false;
-	if (is_watching || !is_judged_session())
+	if (is_watching)
 		return;
 	struct sigaction action = {};
 	action.sa_handler = cancel_if_disk_fills;
@@ -121,34 +128,51 @@ void watch_disk()
 	is_watching = true;
 }
 
-/* A trigger may serve a DELETE, and a partition may have room. So both can use a part of the kept space. */
+/* A DELETE can add rows through triggers and foreign keys. A partition may have the room of deleted rows. */
+bool may_add_rows(Relation table, uint64_t free)
+{
+	if (ActivePortal != nullptr && ActivePortal->commandTag == CMDTAG_DELETE)
+		return free >= pages::bytes_to_keep() / 4;
+	return table->rd_rel->relkind == RELKIND_PARTITIONED_TABLE ? free >= least_free_bytes() : has_room(table, free);
+}
+
+bool writes_large_object(Oid function)
+{
+	return function == F_LOWRITE || function == F_LO_PUT;
+}
+
+} /* namespace */
+
 void require_room_for_rows(Oid id)
 {
-	if (!is_judged_session())
+	if (!is_judged_session() || is_growing())
 		return;
 	const char kind = get_rel_relkind(id);
 	if (kind == RELKIND_VIEW || kind == RELKIND_FOREIGN_TABLE ||
 		get_rel_namespace(id) == get_namespace_oid(kStorageSchema, true))
 		return;
 	const uint64_t free = pages::free_disk_bytes();
-	const bool is_in_trigger = DatumGetInt32(DirectFunctionCall1(pg_trigger_depth, 0)) > 0;
 	Relation table = table_open(id, AccessShareLock);
-	const bool is_allowed =
-		is_in_trigger || kind == RELKIND_PARTITIONED_TABLE ? free >= least_free_bytes() : has_room(table, free);
+	const bool is_allowed = may_add_rows(table, free);
 	table_close(table, NoLock);
 	if (!is_allowed)
 		refuse_new_data(free);
 	note_growth(free);
 }
 
-void require_room_for_object(bool is_internal)
+/* VACUUM FULL can make room, so it is not refused. Its copy of the table counts as internal, but the row type does not. */
+void require_room_for_access(ObjectAccessType access, Oid catalog, Oid id, const void *argument)
 {
 	if (!is_judged_session())
 		return;
-	const uint64_t free = pages::free_disk_bytes();
-	if (!is_internal && free < least_free_bytes())
-		refuse_new_data(free);
 	watch_disk();
+	if (access == OAT_FUNCTION_EXECUTE && writes_large_object(id))
+		require_room_for_rows(LargeObjectRelationId);
+	if (access != OAT_POST_CREATE || catalog == TypeRelationId || is_growing())
+		return;
+	const uint64_t free = pages::free_disk_bytes();
+	if (free < least_free_bytes() && !static_cast<const ObjectAccessPostCreate *>(argument)->is_internal)
+		refuse_new_data(free);
 	note_growth(free);
 }
 

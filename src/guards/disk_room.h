@@ -5,7 +5,7 @@
  * the space to keep.
  *
  *  - A statement that adds rows or objects is refused if it begins in that space.
- *  - It is cancelled if it reaches far into that space. So is one that writes temporary files.
+ *  - It is cancelled if it reaches far into that space. So is one that builds an index or writes temporary files.
  *
  * Other reads, DELETE, VACUUM and DROP always run. vecextd guards its own sessions and tables. The triggers of its
  * views call the SQL function vecext_has_room().
@@ -16,15 +16,15 @@
 
 #include "pg/compat.h"
 
+extern "C" {
+#include "catalog/objectaccess.h"
+}
+
 namespace vecext::guards {
 
-/* For the start of any statement that uses the executor or COPY. */
-void watch_disk();
-
-/* For a table in which a statement is about to insert or update rows. It raises disk_full. */
+/* Both can raise disk_full. The first is for a table in which a statement is about to insert or update rows. */
 void require_room_for_rows(Oid table);
-
-/* For a new relation or large object. It raises disk_full, but not for the internal copy that VACUUM FULL makes. */
-void require_room_for_object(bool is_internal);
+/* For object_access_hook. Its lookups of names also start the timer. */
+void require_room_for_access(ObjectAccessType access, Oid catalog, Oid id, const void *argument);
 
 } /* namespace vecext::guards */

@@ -340,6 +340,19 @@ def test_random_statements_on_a_table_of_a_user_need_more_than_is_free(cluster, 
     never_crashed(node)
 
 
+def test_reindex_of_a_user_stops_before_the_reserve(cluster):
+    """It creates no object and needs no temporary file."""
+    node = on_disk(cluster.single(), 256).start()
+    node.psql("CREATE TABLE own (id int, v vector(384)); CREATE INDEX ON own (id) INCLUDE (v)")
+    node.psql("INSERT INTO own SELECT n, array_fill(n, '{384}')::vector FROM generate_series(1, 28000) n")
+    take_space(node, leaving=34 * MB)
+    in_memory = "SET max_parallel_maintenance_workers = 0; SET maintenance_work_mem = '256MB'"
+    with starved(node):
+        assert "canceling statement" in node.psql_error(f"{in_memory}; REINDEX TABLE own")
+    assert "gives up" not in node.log()
+    never_crashed(node)
+
+
 def test_random_small_statements_of_a_user_go_on_after_errors(cluster):
     """Each ends before a cancel could reach it. Together they would need twice the free space and the reserve."""
     del cluster.settings["postgres.shared_buffers_mb"]
@@ -352,6 +365,9 @@ def test_random_small_statements_of_a_user_go_on_after_errors(cluster):
         CREATE FUNCTION add() RETURNS void LANGUAGE sql AS $$INSERT INTO own {rows}$$;
         CREATE FUNCTION adds() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM add(); RETURN NEW; END';
         CREATE TRIGGER adds INSTEAD OF INSERT ON front FOR EACH ROW EXECUTE FUNCTION adds();
+        CREATE TABLE audited AS SELECT 1 AS id;
+        CREATE TRIGGER adds AFTER DELETE ON audited FOR EACH ROW EXECUTE FUNCTION adds();
+        SELECT lo_create(1);
         INSERT INTO own SELECT 0, repeat('x', 1900) FROM generate_series(1, 20000)""")
     growing = [
         f"INSERT INTO own {rows};",
@@ -361,9 +377,11 @@ def test_random_small_statements_of_a_user_go_on_after_errors(cluster):
         "SELECT add();",
         "COPY own FROM STDIN;\n" + f"1\t{'x' * 1900}\n" * 50 + "\\.",
         f"CREATE TABLE own_NUMBER AS {rows};",
+        "SELECT lo_put(1, NUMBER * 100000, string_agg(sha256(n::text::bytea), '')) FROM generate_series(1, 3000) n;",
     ]
     take_space(node, leaving=40 * MB)
-    script = "\n".join(draw.choice(growing).replace("NUMBER", str(n)) for n in range(1200))
+    statements = draw.choices(growing, k=1200) + [growing[-1]] * 500 + ["CREATE DATABASE own_NUMBER;"] * 8
+    script = "\n".join(statement.replace("NUMBER", str(n)) for n, statement in enumerate(statements))
     psql = [f"{os.environ['STAGE_BIN']}/psql", "-XAtq", node.conninfo]
     errors = subprocess.run(psql, input=script, check=False, capture_output=True, text=True, timeout=200).stderr
     never_crashed(node)
@@ -371,8 +389,9 @@ def test_random_small_statements_of_a_user_go_on_after_errors(cluster):
     assert "the disk is almost full" in node.psql_error(growing[0])
     tap.same(node.psql("SELECT count(*) FROM (SELECT FROM own WHERE id = 0 LIMIT 5 FOR UPDATE) AS locked"), "5")
 
+    node.psql("DELETE FROM audited")
     node.psql("DELETE FROM own")
-    node.psql("VACUUM own")
+    node.psql("VACUUM FULL own")
     wait_until(lambda: node.psql("CHECKPOINT") is not None and shutil.disk_usage(node.storage).free > 40 * MB, "room")
     node.psql(growing[0])
     never_crashed(node)
