@@ -19,8 +19,8 @@ extern "C" {
 #include "catalog/pg_type_d.h"
 #include "executor/instrument.h"
 #include "storage/freespace.h"
-#include "tcop/pquery.h"
 #include "utils/backend_status.h"
+#include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
 #include "utils/rel.h"
 }
@@ -69,20 +69,39 @@ bool is_judged_session()
 		   !std::string_view(application_name).starts_with("vecextd");
 }
 
-/* Statements are told apart by their start. The signal handler uses these too. */
-volatile TimestampTz growing_statement = 0;
+/* Statements and transactions are told apart by their start. The signal handler uses the volatile ones too. */
+TimestampTz admitted_statement = 0;
+volatile TimestampTz growing_transaction = 0;
 volatile uint64_t cancel_below = 0; /* free bytes */
 
+bool is_admitted()
+{
+	return admitted_statement == GetCurrentStatementStartTimestamp();
+}
+
+/* It holds for the transaction, since a call of a function is announced only when it is set up. */
 bool is_growing()
 {
-	return growing_statement == GetCurrentStatementStartTimestamp();
+	return growing_transaction == GetCurrentTransactionStartTimestamp();
 }
 
 /* A statement that begins within the kept space gets a share of the rest, since its WAL needs some. */
 void note_growth(uint64_t free)
 {
-	cancel_below = std::min(least_free_bytes(), free / 8 * 5);
-	growing_statement = GetCurrentStatementStartTimestamp();
+	cancel_below = std::min(pages::bytes_to_keep(), free) / 8 * 5;
+	growing_transaction = GetCurrentTransactionStartTimestamp();
+}
+
+void admit(bool is_allowed, uint64_t free)
+{
+	if (!is_allowed)
+		ereport(ERROR, errcode(ERRCODE_DISK_FULL), errmsg("the disk is almost full"),
+				errdetail("%.0f MB are free, and %.0f MB are kept for deletions and recovery.",
+						  static_cast<double>(free >> 20), static_cast<double>(pages::bytes_to_keep() >> 20)),
+				errhint("Delete rows and run VACUUM, drop a table, or enlarge the disk."));
+	admitted_statement = GetCurrentStatementStartTimestamp();
+	if (!is_growing())
+		note_growth(free);
 }
 
 /* A signal handler. */
@@ -99,19 +118,11 @@ void cancel_if_disk_fills(int /*signal*/)
 	if (((has_spilled && is_same) || builds_index) && !is_growing())
 		note_growth(pages::free_disk_bytes());
 	if (is_growing() && pages::free_disk_bytes() < cancel_below) {
-		growing_statement = 0;
+		cancel_below = cancel_below / 8 * 7; /* a cancel between two statements has no effect, so another must follow */
 		QueryCancelPending = true;
 		InterruptPending = true;
 	}
 	errno = saved_errno;
-}
-
-[[noreturn]] void refuse_new_data(uint64_t free)
-{
-	ereport(ERROR, errcode(ERRCODE_DISK_FULL), errmsg("the disk is almost full"),
-			errdetail("%.0f MB are free, and %.0f MB are kept for deletions and recovery.",
-					  static_cast<double>(free >> 20), static_cast<double>(pages::bytes_to_keep() >> 20)),
-			errhint("Delete rows and run VACUUM, drop a table, or enlarge the disk."));
 }
 
 void watch_disk()
@@ -128,12 +139,12 @@ void watch_disk()
 	is_watching = true;
 }
 
-/* A DELETE can add rows through triggers and foreign keys. A partition may have the room of deleted rows. */
+/* A trigger may serve a DELETE, and a partition may have the room of deleted rows. */
 bool may_add_rows(Relation table, uint64_t free)
 {
-	if (ActivePortal != nullptr && ActivePortal->commandTag == CMDTAG_DELETE)
-		return free >= pages::bytes_to_keep() / 4;
-	return table->rd_rel->relkind == RELKIND_PARTITIONED_TABLE ? free >= least_free_bytes() : has_room(table, free);
+	const bool is_in_trigger = DatumGetInt32(DirectFunctionCall1(pg_trigger_depth, 0)) > 0;
+	return is_in_trigger || table->rd_rel->relkind == RELKIND_PARTITIONED_TABLE ? free >= least_free_bytes()
+																				: has_room(table, free);
 }
 
 bool writes_large_object(Oid function)
@@ -145,7 +156,7 @@ bool writes_large_object(Oid function)
 
 void require_room_for_rows(Oid id)
 {
-	if (!is_judged_session() || is_growing())
+	if (!is_judged_session() || is_admitted())
 		return;
 	const char kind = get_rel_relkind(id);
 	if (kind == RELKIND_VIEW || kind == RELKIND_FOREIGN_TABLE ||
@@ -155,9 +166,7 @@ void require_room_for_rows(Oid id)
 	Relation table = table_open(id, AccessShareLock);
 	const bool is_allowed = may_add_rows(table, free);
 	table_close(table, NoLock);
-	if (!is_allowed)
-		refuse_new_data(free);
-	note_growth(free);
+	admit(is_allowed, free);
 }
 
 /* VACUUM FULL can make room, so it is not refused. Its copy of the table counts as internal, but the row type does not. */
@@ -168,12 +177,10 @@ void require_room_for_access(ObjectAccessType access, Oid catalog, Oid id, const
 	watch_disk();
 	if (access == OAT_FUNCTION_EXECUTE && writes_large_object(id))
 		require_room_for_rows(LargeObjectRelationId);
-	if (access != OAT_POST_CREATE || catalog == TypeRelationId || is_growing())
+	if (access != OAT_POST_CREATE || catalog == TypeRelationId || is_admitted())
 		return;
 	const uint64_t free = pages::free_disk_bytes();
-	if (free < least_free_bytes() && !static_cast<const ObjectAccessPostCreate *>(argument)->is_internal)
-		refuse_new_data(free);
-	note_growth(free);
+	admit(free >= least_free_bytes() || static_cast<const ObjectAccessPostCreate *>(argument)->is_internal, free);
 }
 
 VECEXT_FUNCTION(vecext_has_room)

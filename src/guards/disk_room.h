@@ -7,8 +7,8 @@
  *  - A statement that adds rows or objects is refused if it begins in that space.
  *  - It is cancelled if it reaches far into that space. So is one that builds an index or writes temporary files.
  *
- * Other reads, DELETE, VACUUM and DROP always run. vecextd guards its own sessions and tables. The triggers of its
- * views call the SQL function vecext_has_room().
+ * Other reads, DELETE, VACUUM and DROP run, unless their triggers add rows. vecextd guards its own sessions and tables.
+ * The triggers of its views call the SQL function vecext_has_room().
  *
  * PostgreSQL has no hook for a growing file. So a timer of CPU time looks at the disk, which wakes no idle session.
  */

@@ -365,9 +365,12 @@ def test_random_small_statements_of_a_user_go_on_after_errors(cluster):
         CREATE FUNCTION add() RETURNS void LANGUAGE sql AS $$INSERT INTO own {rows}$$;
         CREATE FUNCTION adds() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM add(); RETURN NEW; END';
         CREATE TRIGGER adds INSTEAD OF INSERT ON front FOR EACH ROW EXECUTE FUNCTION adds();
-        CREATE TABLE audited AS SELECT 1 AS id;
+        CREATE TABLE audited AS SELECT generate_series(0, 2000) AS id;
         CREATE TRIGGER adds AFTER DELETE ON audited FOR EACH ROW EXECUTE FUNCTION adds();
         SELECT lo_create(1);
+        CREATE FUNCTION noise() RETURNS bytea RETURN
+            (SELECT string_agg(sha256(n::text::bytea), '') FROM generate_series(1, 3000) n);
+        CREATE FUNCTION put(data bytea) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN lowrite(0, data); END';
         INSERT INTO own SELECT 0, repeat('x', 1900) FROM generate_series(1, 20000)""")
     growing = [
         f"INSERT INTO own {rows};",
@@ -377,10 +380,14 @@ def test_random_small_statements_of_a_user_go_on_after_errors(cluster):
         "SELECT add();",
         "COPY own FROM STDIN;\n" + f"1\t{'x' * 1900}\n" * 50 + "\\.",
         f"CREATE TABLE own_NUMBER AS {rows};",
-        "SELECT lo_put(1, NUMBER * 100000, string_agg(sha256(n::text::bytea), '')) FROM generate_series(1, 3000) n;",
+        "DELETE FROM audited WHERE id = NUMBER;",
+        "SELECT lo_put(1, NUMBER * 100000, noise());",
     ]
     take_space(node, leaving=40 * MB)
-    statements = draw.choices(growing, k=1200) + [growing[-1]] * 500 + ["CREATE DATABASE own_NUMBER;"] * 8
+    # PL/pgSQL sets up its call of lowrite() once for the transaction.
+    statements = ["BEGIN; SELECT lo_open(1, 131072);", *["SELECT put(noise());"] * 700, "ROLLBACK;"]
+    statements += ["VACUUM pg_largeobject; CHECKPOINT;", *draw.choices(growing, k=1200)]
+    statements += [growing[-1]] * 500 + ["CREATE DATABASE own_NUMBER;"] * 8
     script = "\n".join(statement.replace("NUMBER", str(n)) for n, statement in enumerate(statements))
     psql = [f"{os.environ['STAGE_BIN']}/psql", "-XAtq", node.conninfo]
     errors = subprocess.run(psql, input=script, check=False, capture_output=True, text=True, timeout=200).stderr
@@ -389,7 +396,7 @@ def test_random_small_statements_of_a_user_go_on_after_errors(cluster):
     assert "the disk is almost full" in node.psql_error(growing[0])
     tap.same(node.psql("SELECT count(*) FROM (SELECT FROM own WHERE id = 0 LIMIT 5 FOR UPDATE) AS locked"), "5")
 
-    node.psql("DELETE FROM audited")
+    assert "gives up" not in node.log()
     node.psql("DELETE FROM own")
     node.psql("VACUUM FULL own")
     wait_until(lambda: node.psql("CHECKPOINT") is not None and shutil.disk_usage(node.storage).free > 40 * MB, "room")
