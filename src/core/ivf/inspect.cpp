@@ -25,13 +25,14 @@ bool visit_segment_pages(OpenSegment &segment, postings::PageVisitor &visitor)
 		   visit_stream(segment.header.codes);
 }
 
-/* Documents are numbered in the order of their home entries. So the fine codes are read once, in order, and only
- * the 1-bit codes of these entries are computed again. */
+/* Documents are numbered in the order of their home entries. So those read the fine codes in order, and only
+ * entries in second lists seek theirs. */
 class ListVerifier {
 public:
 	ListVerifier(Arena arena, OpenSegment &segment, const Coder *coder)
 		: arena_(arena), segment_(&segment), coder_(coder), heads_(arena, segment.source, segment.header.heads),
 		  lists_(arena, segment.source, segment.header.lists), codes_(arena, segment.source, segment.header.codes),
+		  second_codes_(arena, segment.source, segment.header.codes),
 		  hashes_(arena.allocate<uint64_t>(segment.source.segment().documents)),
 		  rows_(arena.allocate<Row>(segment.coded_documents()))
 	{
@@ -44,7 +45,7 @@ public:
 		const auto verify_row = [&](uint32_t document, RowEntry entry) { return verify_document(document, entry); };
 		const bool ok =
 			postings::for_each_copied_row(segment_->source, verify_row) && verify_lists() && verify_counts();
-		for (StreamReader *reader : {&heads_, &lists_, &codes_})
+		for (StreamReader *reader : {&heads_, &lists_, &codes_, &second_codes_})
 			reader->close();
 		arena_.release(rows_);
 		return ok;
@@ -113,21 +114,25 @@ private:
 				return segment_->source.corrupt("an entry does not match the row map");
 			if (!std::isfinite(entries.add[slot] + entries.scale[slot]))
 				return segment_->source.corrupt("an entry has a wrong code");
-			if (document == homes_ && !verify_home(reinterpret_cast<const uint64_t *>(block), entries, slot))
+			if (!verify_code(reinterpret_cast<const uint64_t *>(block), entries, slot))
 				return false;
 		}
 		return true;
 	}
 
-	bool verify_home(const uint64_t *block, const BlockEntries &entries, uint32_t slot)
+	bool verify_code(const uint64_t *block, const BlockEntries &entries, uint32_t slot)
 	{
 		const size_t bytes = segment_->sizes.code, words = coder_->padded() / 64;
-		const uint8_t *code = codes_.read_ahead(homes_ * bytes, bytes);
+		const uint64_t document = entries.documents[slot];
+		const bool is_home = document == homes_;
+		const uint8_t *code =
+			is_home ? codes_.read_ahead(document * bytes, bytes) : second_codes_.read(document * bytes, bytes);
 		if (code == nullptr)
 			return false;
 		if (!coder_->is_valid_code(code))
 			return segment_->source.corrupt("a document has a malformed code");
-		hashes_[homes_++] = hash_of_row(RowKind::kCoded, {code, bytes});
+		if (is_home)
+			hashes_[homes_++] = hash_of_row(RowKind::kCoded, {code, bytes});
 		const CodeFactors factors = encode_entry(*coder_, code, mean_, mean_ + coder_->padded(), bits_);
 		load_code(block, slot, bits_ + words, coder_->padded(), 1);
 		return (std::equal(bits_, bits_ + words, bits_ + words) && factors.add == entries.add[slot] &&
@@ -152,7 +157,7 @@ private:
 	Arena arena_;
 	OpenSegment *segment_;
 	const Coder *coder_;
-	StreamReader heads_, lists_, codes_;
+	StreamReader heads_, lists_, codes_, second_codes_;
 	uint64_t *hashes_;
 	Row *rows_;
 	float *mean_ = nullptr; /* and room for another point */
