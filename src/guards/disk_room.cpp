@@ -69,27 +69,21 @@ bool is_judged_session()
 		   !std::string_view(application_name).starts_with("vecextd");
 }
 
-/* Statements and transactions are told apart by their start. The signal handler uses the volatile ones too. */
-TimestampTz admitted_statement = 0;
-volatile TimestampTz growing_transaction = 0;
-volatile uint64_t cancel_below = 0; /* free bytes */
+/* Statements and transactions are told apart by their start. The signal handler uses these too. */
+volatile TimestampTz growing_statement = 0;
+volatile TimestampTz large_object_writer = 0; /* a transaction: PL/pgSQL announces only its first call of lowrite() */
+volatile uint64_t cancel_below = 0;           /* free bytes */
 
-bool is_admitted()
-{
-	return admitted_statement == GetCurrentStatementStartTimestamp();
-}
-
-/* It holds for the transaction, since a call of a function is announced only when it is set up. */
 bool is_growing()
 {
-	return growing_transaction == GetCurrentTransactionStartTimestamp();
+	return growing_statement == GetCurrentStatementStartTimestamp();
 }
 
 /* A statement that begins within the kept space gets a share of the rest, since its WAL needs some. */
 void note_growth(uint64_t free)
 {
 	cancel_below = std::min(pages::bytes_to_keep(), free) / 8 * 5;
-	growing_transaction = GetCurrentTransactionStartTimestamp();
+	growing_statement = GetCurrentStatementStartTimestamp();
 }
 
 void admit(bool is_allowed, uint64_t free)
@@ -99,9 +93,7 @@ void admit(bool is_allowed, uint64_t free)
 				errdetail("%.0f MB are free, and %.0f MB are kept for deletions and recovery.",
 						  static_cast<double>(free >> 20), static_cast<double>(pages::bytes_to_keep() >> 20)),
 				errhint("Delete rows and run VACUUM, drop a table, or enlarge the disk."));
-	admitted_statement = GetCurrentStatementStartTimestamp();
-	if (!is_growing())
-		note_growth(free);
+	note_growth(free);
 }
 
 /* A signal handler. */
@@ -117,8 +109,9 @@ void cancel_if_disk_fills(int /*signal*/)
 	const bool builds_index = MyBEEntry != nullptr && MyBEEntry->st_progress_command == PROGRESS_COMMAND_CREATE_INDEX;
 	if (((has_spilled && is_same) || builds_index) && !is_growing())
 		note_growth(pages::free_disk_bytes());
-	if (is_growing() && pages::free_disk_bytes() < cancel_below) {
-		cancel_below = cancel_below / 8 * 7; /* a cancel between two statements has no effect, so another must follow */
+	const bool is_watched = is_growing() || large_object_writer == GetCurrentTransactionStartTimestamp();
+	if (is_watched && pages::free_disk_bytes() < cancel_below) {
+		growing_statement = 0;
 		QueryCancelPending = true;
 		InterruptPending = true;
 	}
@@ -156,7 +149,7 @@ bool writes_large_object(Oid function)
 
 void require_room_for_rows(Oid id)
 {
-	if (!is_judged_session() || is_admitted())
+	if (!is_judged_session() || is_growing())
 		return;
 	const char kind = get_rel_relkind(id);
 	if (kind == RELKIND_VIEW || kind == RELKIND_FOREIGN_TABLE ||
@@ -175,9 +168,11 @@ void require_room_for_access(ObjectAccessType access, Oid catalog, Oid id, const
 	if (!is_judged_session())
 		return;
 	watch_disk();
-	if (access == OAT_FUNCTION_EXECUTE && writes_large_object(id))
+	if (access == OAT_FUNCTION_EXECUTE && writes_large_object(id)) {
 		require_room_for_rows(LargeObjectRelationId);
-	if (access != OAT_POST_CREATE || catalog == TypeRelationId || is_admitted())
+		large_object_writer = GetCurrentTransactionStartTimestamp();
+	}
+	if (access != OAT_POST_CREATE || catalog == TypeRelationId || is_growing())
 		return;
 	const uint64_t free = pages::free_disk_bytes();
 	admit(free >= least_free_bytes() || static_cast<const ObjectAccessPostCreate *>(argument)->is_internal, free);

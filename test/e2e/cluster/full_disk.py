@@ -385,8 +385,10 @@ def test_random_small_statements_of_a_user_go_on_after_errors(cluster):
     ]
     take_space(node, leaving=40 * MB)
     # PL/pgSQL sets up its call of lowrite() once for the transaction.
-    statements = ["BEGIN; SELECT lo_open(1, 131072);", *["SELECT put(noise());"] * 700, "ROLLBACK;"]
-    statements += ["VACUUM pg_largeobject; CHECKPOINT;", *draw.choices(growing, k=1200)]
+    statements = ["\\set ON_ERROR_ROLLBACK on", "BEGIN; SELECT lo_open(1, 131072);", *["SELECT put(noise());"] * 700]
+    statements += ["ROLLBACK; VACUUM pg_largeobject; CHECKPOINT;"]
+    statements += [f"DO $$BEGIN FOR i IN 1..1000 LOOP INSERT INTO own {rows}; COMMIT; END LOOP; END$$;"]
+    statements += ["DELETE FROM own WHERE id = 1; VACUUM own; CHECKPOINT;", *draw.choices(growing, k=1200)]
     statements += [growing[-1]] * 500 + ["CREATE DATABASE own_NUMBER;"] * 8
     script = "\n".join(statement.replace("NUMBER", str(n)) for n, statement in enumerate(statements))
     psql = [f"{os.environ['STAGE_BIN']}/psql", "-XAtq", node.conninfo]
