@@ -140,9 +140,10 @@ bool may_add_rows(Relation table, uint64_t free)
 																				: has_room(table, free);
 }
 
-bool writes_large_object(Oid function)
+bool may_write_large_object(Oid function)
 {
-	return function == F_LOWRITE || function == F_LO_PUT;
+	return function == F_LOWRITE || function == F_LO_PUT ||
+		   large_object_writer == GetCurrentTransactionStartTimestamp();
 }
 
 } /* namespace */
@@ -168,7 +169,7 @@ void require_room_for_access(ObjectAccessType access, Oid catalog, Oid id, const
 	if (!is_judged_session())
 		return;
 	watch_disk();
-	if (access == OAT_FUNCTION_EXECUTE && writes_large_object(id)) {
+	if (access == OAT_FUNCTION_EXECUTE && may_write_large_object(id)) {
 		require_room_for_rows(LargeObjectRelationId);
 		large_object_writer = GetCurrentTransactionStartTimestamp();
 	}
