@@ -414,12 +414,16 @@ def deletions_make_room(nodes, message, rounds):
     def is_written():
         return upsert(node, "large", newest).status == 200
 
+    def is_refusal(answer):
+        """The first update that finds a follower full gets 500, because the leader has applied it."""
+        return message in str(answer.body) and not (len(nodes) > 1 and "may or may not" in answer.error)
+
     for _ in range(rounds):
         while is_written():
             newest += 1
         kept = newest - (newest - oldest) // 5
         print(f"# deleting {kept - oldest} of {newest - oldest} batches")
-        while message not in str((answer := upsert(node, "large", newest)).body):
+        while not is_refusal(answer := upsert(node, "large", newest)):
             newest += 1
         refused(answer)
         ids = {"points": list(range(oldest * BATCH, kept * BATCH))}
