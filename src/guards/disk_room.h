@@ -6,6 +6,7 @@
  *
  *  - A statement that adds rows or objects is refused if it begins in that space.
  *  - It is cancelled if it reaches far into that space. So is one that builds an index or writes temporary files.
+ *  - After a write to a large object, each later statement of that transaction counts as one that adds rows.
  *
  * Other reads, DELETE, VACUUM and DROP run, unless their triggers add rows. vecextd guards its own sessions and tables.
  * The triggers of its views call the SQL function vecext_has_room().
