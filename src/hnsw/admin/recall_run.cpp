@@ -44,7 +44,7 @@ bool GraphRecallRun::is_indexed(Datum value)
 struct GraphRecallRun::Hole {
 	ArenaVector<uint32> records, edges;
 	ArenaVector<ItemPointerData> rows;
-	bool has_own_row, is_group, must_stay;
+	bool is_group, must_stay;
 
 	/* With few neighbours it may be the only link between them, as in rows along a line. */
 	bool may_cut_graph() const
@@ -127,11 +127,17 @@ void GraphRecallRun::hide_sampled_rows(FewGroups few_groups)
 	std::ranges::sort(rows, {}, &RowToHide::key);
 	find_nodes(rows, holes);
 
+	/* A row without a node is pending. A merge may give it edges only from the hole, so it is left out too. */
+	const auto key_of = [](const ItemPointerData &tid) { return pg::row_at(tid); };
+	for (const RowToHide &row : rows)
+		if (Hole &hole = holes[row.query]; std::ranges::count(hole.rows, row.key, key_of) == 0)
+			hole.rows.push_back(pg::tid_at(row.key));
+
 	hidden_ = arena_.allocate<std::span<const uint32>>(all.size());
 	for (uint32 query = 0; query < all.size(); query++) {
 		const Hole &hole = holes[query];
 		hidden_[query] = {};
-		if (hole.has_own_row && !hole.must_stay && !hole.may_cut_graph()) {
+		if (hole.records.empty() || (!hole.must_stay && !hole.may_cut_graph())) {
 			hidden_[query] = hole.records;
 			all[query].left_out = hole.rows;
 		}
@@ -144,10 +150,8 @@ void GraphRecallRun::find_nodes(std::span<const RowToHide> rows, std::span<Hole>
 	const auto look_at = [&](uint32 node, ConstNodeRecord record) {
 		for (int i = 0; record.bytes != nullptr && i < record.header().row_count; i++) {
 			const uint64 key = pg::row_at(tid_of(record.header().rows[i]));
-			for (const RowToHide &row : std::ranges::equal_range(rows, key, {}, &RowToHide::key)) {
-				holes[row.query].has_own_row |= key == pg::row_at(queries()[row.query].row);
+			for (const RowToHide &row : std::ranges::equal_range(rows, key, {}, &RowToHide::key))
 				add_node(holes[row.query], node, record);
-			}
 		}
 	};
 	PGAlignedBlock page;
@@ -206,7 +210,9 @@ double GraphRecallRun::corrected(double misses, uint32 k) const
 void GraphRecallRun::prepare_scan(IndexScanDesc scan, uint32 query, uint32 k)
 {
 	const std::span<const uint32> hidden = hidden_ != nullptr ? hidden_[query] : std::span<const uint32>();
-	expect_rows(scan, k + (hidden.empty() ? queries()[query].left_out.size() : 0), {ef, hidden, iteration});
+	/* Left-out pending rows take no place in a walk, so they must not widen it. */
+	const bool meets_own_row = hidden.empty() && !queries()[query].left_out.empty();
+	expect_rows(scan, k + (meets_own_row ? 1 : 0), {ef, hidden, iteration});
 }
 
 /* ---- the true nearest rows ---- */
