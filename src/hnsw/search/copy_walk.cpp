@@ -86,12 +86,18 @@ bool CopyWalk::begin(IndexSearch *search)
 	const uint32 known = rows.size();
 	if (!run_round(*open.copy, promised_ef(search->progress)))
 		return false;
-	/* The walk's margin holds more nodes for a far query. That is enough for the default recall. */
-	if (search->aim.target.recall <= kDefaultRecall || !far_query_needs_more(*search) ||
-		farness_of_query(search, {rows.begin() + known, rows.end()}) != Farness::kFar)
+	if (!far_query_needs_more(*search) || !may_be_far() || !is_far_query(search, {rows.begin() + known, rows.end()}))
 		return true;
 	raise_effort_for_far_query(search);
 	return run_round(*open.copy, promised_ef(search->progress));
+}
+
+/* The margin of a far query holds many more nodes than its effort asks for. Up to the default recall, that test spares
+ * most other queries the pages of a closer look. */
+bool CopyWalk::may_be_far()
+{
+	return search_->aim.target.recall > kDefaultRecall ||
+		   walk_.measured().size() > 2 * packed::end_rule(rank_, promised_ef(search_->progress)).least_nodes;
 }
 
 bool CopyWalk::raise_rank(const candidates::Demand &demand)

@@ -39,6 +39,7 @@ private:
 
 	static float score_on_page(void *state, uint32 node, uint32 next);
 	static float peek_on_page(void *state, uint32 node);
+	bool may_be_far();
 	bool run_round(const SharedCopy &copy, uint32 ef);
 	GraphWay settle(const SharedCopy &copy, uint32 ef);
 	bool collect_nearest();

@@ -1,8 +1,9 @@
 /*
  * far_query.cpp: see far_query.h.
  *
- * A query that is like the rows lies about as far from its nearest node as that node's neighbours do. A node at
- * the rim of a group has many edges to other groups, so the query's next nodes are asked too.
+ * A query that is like the rows lies about as far from its nearest nodes as their neighbours do. The very nearest
+ * nodes of a far query are often outliers, or lie at the rim of a group. Most of their edges are long, so the test
+ * goes on to the next nodes.
  */
 #include <algorithm>
 #include <cmath>
@@ -35,7 +36,7 @@ double separation(const GraphDistance &distance, const Value &a, const Value &b)
 	return 1 + distance(a, b) / std::sqrt(double{distance(a, a)} * distance(b, b));
 }
 
-constexpr uint32 kSampledNodes = 4;
+constexpr uint32 kSampledNodes = 4, kShortEdges = 3;
 
 struct NodeSample {
 	uint32 ids[kSampledNodes], count;
@@ -53,29 +54,21 @@ NodeSample sample_edges(PageGraph &graph, uint32 node)
 	return ends;
 }
 
-/* The nodes that follow the nearest one. The rows of a node are equally far. */
-NodeSample next_nodes(std::span<const FoundRow> rows, float nearest)
+/* The nearest row beyond a distance, or null. The rows of a node are equally far. */
+const FoundRow *next_node(std::span<const FoundRow> rows, float distance)
 {
-	NodeSample next = {};
-	for (float last = nearest; next.count < kSampledNodes;) {
-		const FoundRow *best = nullptr;
-		for (const FoundRow &row : rows)
-			if (row.distance > last && (best == nullptr || row.distance < best->distance))
-				best = &row;
-		if (best == nullptr)
-			break;
-		next.ids[next.count++] = best->node;
-		last = best->distance;
-	}
-	return next;
+	const FoundRow *best = nullptr;
+	for (const FoundRow &row : rows)
+		if (row.distance > distance && (best == nullptr || row.distance < best->distance))
+			best = &row;
+	return best;
 }
 
-/* Whether most nodes of the sample are much nearer to the node than the query is. */
-bool is_far_from_node(PageGraph &graph, const Value &query, uint32 node, const NodeSample &sample)
+/* Counts the sampled edges of a node that are much shorter than its distance from the query. It stops as soon as it
+ * knows whether there are kShortEdges. */
+uint32 count_short_edges(PageGraph &graph, const Value &query, uint32 node)
 {
 	constexpr double kTimesAnEdge = 2;
-	constexpr uint32 kShortEdges = 3;
-	const auto &[ends, count] = sample;
 	void *own_data = nullptr;
 	Value own = {};
 	visit_exact_value(graph, node, [&](const Value &value) {
@@ -84,7 +77,8 @@ bool is_far_from_node(PageGraph &graph, const Value &query, uint32 node, const N
 		own = {own_data, value.norm};
 	});
 	if (own_data == nullptr)
-		return false;
+		return 0;
+	const auto [ends, count] = sample_edges(graph, node);
 	const GraphDistance distance = graph.handle().distance();
 	const double longest_short_edge = separation(distance, own, query) / kTimesAnEdge;
 	uint32 short_edges = 0;
@@ -94,12 +88,15 @@ bool is_far_from_node(PageGraph &graph, const Value &query, uint32 node, const N
 			short_edges += length > 0 && length < longest_short_edge ? 1 : 0; /* a twin tells nothing */
 		});
 	pfree(own_data);
-	return short_edges == kShortEdges;
+	return short_edges;
 }
 
-/* A widened beam has part of that effort already. */
+/* A widened beam has part of that effort already. So has a walk of the copy, whose margin holds more nodes from afar. */
 float ef_of_far_query(const IndexSearch &search)
 {
+	const bool is_in_copy = search.way == GraphWay::kCopy || search.way == GraphWay::kLeanCopy;
+	if (is_in_copy && search.aim.target.recall <= kDefaultRecall)
+		return kDefaultEfSearch;
 	return ef_for_hard_queries(search.aim.target.recall) / static_cast<float>(search.progress.widening);
 }
 
@@ -110,18 +107,21 @@ bool aims_at_recall(const IndexSearch &search)
 
 } /* namespace */
 
-Farness farness_of_query(IndexSearch *search, std::span<const FoundRow> rows)
+bool is_far_query(IndexSearch *search, std::span<const FoundRow> rows)
 {
+	constexpr uint32 kMostWithoutShortEdge = 4; /* a usual query ends here, after a few reads */
 	const SearchQuery &query = search->query.core;
-	if (!aims_at_recall(*search) || rows.empty() || query.examples != nullptr ||
-		search->reader.handle->format.exact_in_heap())
-		return Farness::kNear;
-	PageGraph &graph = search->reader.graph;
-	const FoundRow nearest = std::ranges::min(rows, {}, &FoundRow::distance);
-	if (is_far_from_node(graph, query.value, nearest.node, sample_edges(graph, nearest.node)))
-		return Farness::kFar;
-	return is_far_from_node(graph, query.value, nearest.node, next_nodes(rows, nearest.distance)) ? Farness::kInDoubt
-																								  : Farness::kNear;
+	if (!aims_at_recall(*search) || query.examples != nullptr || search->reader.handle->format.exact_in_heap())
+		return false;
+	const FoundRow *row = next_node(rows, -kNoRange);
+	for (uint32 rank = 0, without = 0; row != nullptr && rank < kLeastRank && without < kMostWithoutShortEdge; rank++) {
+		const uint32 short_edges = count_short_edges(search->reader.graph, query.value, row->node);
+		if (short_edges == kShortEdges)
+			return true;
+		without += short_edges == 0 ? 1 : 0;
+		row = next_node(rows, row->distance);
+	}
+	return false;
 }
 
 bool far_query_needs_more(const IndexSearch &search)

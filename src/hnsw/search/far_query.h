@@ -9,15 +9,9 @@
 
 namespace vecext::hnsw {
 
-enum class Farness : uint8 {
-	kNear,
-	kInDoubt, /* only the next nodes found say so, as they also do if they are near copies of the first */
-	kFar,
-};
-
-/* Call it with the rows of a first walk. kNear unless the search aims at a recall. It reads a few nodes with their
+/* Call it with the rows of a first walk. False unless the search aims at a recall. It reads a few nodes with their
  * values. */
-Farness farness_of_query(IndexSearch *search, std::span<const FoundRow> rows);
+bool is_far_query(IndexSearch *search, std::span<const FoundRow> rows);
 
 /* Whether a far query needs so much more effort than the search has that a second walk repays it. */
 bool far_query_needs_more(const IndexSearch &search);

@@ -168,12 +168,16 @@ bool edge_codes_are_blind(const PageWalk &walk, std::span<FoundRow> rows)
 	return gap > 0 && walk.error > kMostErrorPerGap * gap;
 }
 
-/* From afar, the nodes of a beam are almost equally far. This test spares most other queries the reads of a closer look. */
-bool is_beam_flat(const Beam &beam)
+/* From afar, the nodes of a beam are almost equally far. This test spares most other queries the reads of a closer look.
+ * Inner products tend to zero from afar, so their rise tells nothing. */
+bool may_be_far(const IndexSearch &search)
 {
 	constexpr float kMostRise = 0.2F;
+	const Beam &beam = search.layer.beam;
 	if (beam.size() == 0 || !beam.is_full())
 		return false;
+	if (search.reader.handle->metric() == Metric::kInnerProduct)
+		return true;
 	const float near = beam.threshold_of(std::clamp<uint32>(beam.size() / 8, 1, kLeastRank));
 	return beam.threshold_of(std::min(beam.size(), kUsualPlaces)) - near < kMostRise * std::abs(near);
 }
@@ -217,13 +221,11 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 							&walk);
 	};
 	const auto prepare_for_far_query = [&] {
-		const Farness farness = is_beam_flat(search->layer.beam) ? farness_of_query(search, found()) : Farness::kNear;
-		if (farness == Farness::kNear)
+		if (!may_be_far(*search) || !is_far_query(search, found()))
 			return false;
 		wide = descend_widely(search->reader, search->query.core, meta.state.entry_point, search->layer.counters);
 		const bool needs_more = far_query_needs_more(*search);
-		if ((farness == Farness::kInDoubt || !needs_more) &&
-			!has_missed_any(wide, found(), search->layer.beam.threshold()))
+		if (!needs_more && !has_missed_any(wide, found(), search->layer.beam.threshold()))
 			return false;
 		if (needs_more)
 			raise_effort_for_far_query(search);
