@@ -95,6 +95,34 @@ SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.97, 'a search on pages looks 
 FROM ask, LATERAL (SELECT id FROM item ORDER BY v <-> q LIMIT 10) s;
 DROP INDEX item_v;
 
+-- By inner product, the distances in a far query's beam differ widely.
+UPDATE item SET v = times(v, 0.7 + 0.6 * random());
+UPDATE ask SET best = ARRAY(SELECT id FROM item ORDER BY v <#> q LIMIT 10);
+CREATE INDEX item_v ON item USING hnsw (v vector_ip_ops);
+SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.95, 'also by inner product')
+FROM ask, LATERAL (SELECT id FROM item ORDER BY v <#> q LIMIT 10) s;
+DROP INDEX item_v;
+
+-- ---- short rows among long ones, by inner product ----
+
+TRUNCATE item;
+CREATE INDEX item_v ON item USING hnsw (v vector_ip_ops) WITH (pending_limit = 0);
+INSERT INTO item SELECT id, times(v + noise(0.6), CASE WHEN id <= 500 THEN 20 ELSE 1 END)
+FROM generate_series(1, 4000) id JOIN topic ON t = id % 10 ORDER BY id;
+VACUUM ANALYZE item;
+CREATE FUNCTION codes_scored() RETURNS bigint LANGUAGE plpgsql SET hnsw.ef_search = 40 AS $$
+DECLARE
+	plan jsonb;
+BEGIN
+	EXPLAIN (ANALYZE, FORMAT json)
+	SELECT FROM topic, LATERAL (SELECT id FROM item ORDER BY item.v <#> topic.v LIMIT 10) s WHERE t < 10 INTO plan;
+	RETURN jsonb_path_query_first(plan, '$.**."Codes Scored"');
+END $$;
+SELECT codes_scored() AS after_inserts \gset
+REINDEX INDEX item_v;
+SELECT cmp_ok(:after_inserts::float8 / codes_scored(), '<', 1.2::float8, 'short rows do not fill the lists of long ones');
+DROP INDEX item_v;
+
 -- ---- lists among NULLs ----
 
 TRUNCATE item;

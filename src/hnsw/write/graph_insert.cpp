@@ -8,6 +8,7 @@
 #include "hnsw/pages/value_pages.h"
 #include "hnsw/write/far_candidates.h"
 #include "hnsw/write/recent_values.h"
+#include "hnsw/write/short_nodes.h"
 #include "hnsw/write/twins.h"
 #include "pg/injection.h"
 
@@ -184,6 +185,8 @@ uint8 *make_record(const Insertion &insertion, int level, uint32 below, const Va
 void link_to_record(const Insertion &insertion, int level, uint32 id)
 {
 	LevelNodes near = insertion.near[level];
+	if (level == 0 && link_among_short_nodes(insertion.writer, id, {near.nodes, near.chosen}))
+		return;
 	if (insertion.writer.add_edges_to(id, near.nodes, near.chosen))
 		return;
 	if (level == 0 && insertion.shortlisted)

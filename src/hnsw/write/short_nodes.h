@@ -1,0 +1,17 @@
+/*
+ * short_nodes.h: by inner product, edges for a new node whose search has found only much longer vectors.
+ *
+ * All short vectors choose the same few long ones. Edges back would fill the lists that every search reads, and the
+ * short vectors would not lead to each other. So the short ones are linked among themselves, as a build links them.
+ */
+#pragma once
+
+#include "hnsw/write/edge_writer.h"
+
+namespace vecext::hnsw {
+
+/* The writer's point is node `id` of level 0, and leads to `chosen`, nearest first. False if it still needs the usual
+ * edges from these: one of them is not much longer, or the first leads to no short node that takes an edge. */
+bool link_among_short_nodes(EdgeWriter &writer, uint32 id, std::span<const FoundNode> chosen);
+
+} /* namespace vecext::hnsw */
