@@ -26,6 +26,10 @@ std::span<FoundNode> search_short_nodes(NeighbourSearch &search, FoundNode from)
 	expanded.init(search.memory(), 0);
 	ArenaVector<FoundNode> beam;
 	beam.init(search.memory(), search.candidates());
+	met.insert(from.id);
+	expanded.insert(from.id);
+	if (!is_much_longer(search, from))
+		beam.push_back(from);
 	for (;;) {
 		CHECK_FOR_INTERRUPTS();
 		uint32 ids[LayerSearch::kMaxSlots];
@@ -62,13 +66,15 @@ bool is_half_empty(NeighbourSearch &search, uint32 id)
 bool link_among_short_nodes(EdgeWriter &writer, uint32 id, std::span<const FoundNode> chosen)
 {
 	NeighbourSearch &search = writer.search();
-	if (chosen.empty() ||
-		!std::ranges::all_of(chosen, [&](const FoundNode &node) { return is_much_longer(search, node); }) ||
-		!writer.link_again(id, search_short_nodes(search, chosen[0])))
+	const auto is_long = [&](const FoundNode &node) { return is_much_longer(search, node); };
+	if (std::ranges::none_of(chosen, is_long))
+		return false;
+	const auto first_short = std::ranges::find_if_not(chosen, is_long);
+	if (!writer.link_again(id, search_short_nodes(search, first_short != chosen.end() ? *first_short : chosen[0])))
 		return false;
 	/* A search needs some ways to the short nodes, for when the long ones are dead or fail its filter. */
-	const auto way =
-		std::ranges::find_if(chosen, [&](const FoundNode &node) { return is_half_empty(search, node.id); });
+	const auto way = std::ranges::find_if(
+		chosen, [&](const FoundNode &node) { return is_long(node) && is_half_empty(search, node.id); });
 	if (way != chosen.end())
 		writer.add_edge(*way, id);
 	return true;
