@@ -169,15 +169,17 @@ bool edge_codes_are_blind(const PageWalk &walk, std::span<FoundRow> rows)
 }
 
 /* From afar, the nodes of a beam are almost equally far. This test spares most other queries the reads of a closer look.
- * Inner products tend to zero from afar, so their rise tells nothing. */
+ * Inner products tend to zero from afar, so their rise tells nothing. In a few dimensions, the best rows of any query
+ * lie at wide angles from it, and are easy to find. */
 bool may_be_far(const IndexSearch &search)
 {
 	constexpr float kMostRise = 0.2F;
+	constexpr uint32 kFewestDimensions = 8;
 	const Beam &beam = search.layer.beam;
 	if (beam.size() == 0 || !beam.is_full())
 		return false;
 	if (search.reader.handle->metric() == Metric::kInnerProduct)
-		return true;
+		return search.reader.handle->format.dims >= kFewestDimensions;
 	const float near = beam.threshold_of(std::clamp<uint32>(beam.size() / 8, 1, kLeastRank));
 	return beam.threshold_of(std::min(beam.size(), kUsualPlaces)) - near < kMostRise * std::abs(near);
 }

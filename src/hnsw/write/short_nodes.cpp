@@ -65,12 +65,22 @@ bool is_half_empty(NeighbourSearch &search, uint32 id)
 
 bool link_among_short_nodes(EdgeWriter &writer, uint32 id, std::span<const FoundNode> chosen)
 {
+	constexpr size_t kChosenPerLongNode = 4;
 	NeighbourSearch &search = writer.search();
 	const auto is_long = [&](const FoundNode &node) { return is_much_longer(search, node); };
-	if (std::ranges::none_of(chosen, is_long))
+	const size_t long_nodes = std::ranges::count_if(chosen, is_long);
+	if (long_nodes == 0)
 		return false;
-	const auto first_short = std::ranges::find_if_not(chosen, is_long);
-	if (!writer.link_again(id, search_short_nodes(search, first_short != chosen.end() ? *first_short : chosen[0])))
+	bool is_linked = false;
+	for (const FoundNode &node : chosen)
+		is_linked |= !is_long(node) && writer.add_edge(node, id);
+	/* Then the long nodes have taken much of the first search's beam. */
+	if (long_nodes * kChosenPerLongNode >= chosen.size()) {
+		const auto first_short = std::ranges::find_if_not(chosen, is_long);
+		const FoundNode &start = first_short != chosen.end() ? *first_short : chosen[0];
+		is_linked |= writer.link_again(id, search_short_nodes(search, start));
+	}
+	if (!is_linked)
 		return false;
 	/* A search needs some ways to the short nodes, for when the long ones are dead or fail its filter. */
 	const auto way = std::ranges::find_if(
