@@ -64,7 +64,7 @@ bool GivingWay::is_time()
 /* With pending_limit = 0, inserts would wait for the whole merge. */
 uint64 rows_worth_a_plan(Relation index, const MetaPage &meta, const IndexHandle &handle, uint64 pending)
 {
-	constexpr uint64 kFewestRows = 8192, kMostRows = uint64{1} << 20, kMostNodesPerRow = 3, kMostBlocksPerRow = 16;
+	constexpr uint64 kFewestRows = 4096, kMostRows = uint64{1} << 20, kMostNodesPerRow = 3, kMostBlocksPerRow = 16;
 	const uint64 nodes = meta.state.node_count;
 	const uint64 fewest = Max(TEST_SETTING("fewest_planned_rows", kFewestRows), nodes / kMostNodesPerRow);
 	if (pending < fewest || !(handle.coded() || (handle.compact() && handle.has_space())) ||
