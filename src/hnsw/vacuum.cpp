@@ -441,12 +441,13 @@ void repair_graph(Vacuum &vacuum)
 	move_entry_point(vacuum);
 }
 
-/* A deleted long vector may have been the only way to several short ones. The new edges can displace others, so
+/* A deleted node may have been the only way to a group, or to short vectors. The new edges can displace others, so
  * connect_graph() must follow. */
 void find_lost_nodes(Vacuum &vacuum)
 {
 	constexpr uint64 kChangesPerDeleted = 4;
-	LostNodes lost(vacuum.writer, Min(vacuum.deleted_nodes * kChangesPerDeleted, vacuum.live_nodes),
+	LostNodes lost(vacuum.writer, LostNodes::After::kDeletions,
+				   Min(vacuum.deleted_nodes * kChangesPerDeleted, vacuum.live_nodes),
 				   read_meta(vacuum.index).recall.removed_nodes);
 	while (lost.examine_next()) {
 		pg::vacuum_delay();

@@ -123,6 +123,21 @@ REINDEX INDEX item_v;
 SELECT cmp_ok(:after_inserts::float8 / codes_scored(), '<', 1.2::float8, 'short rows do not fill the lists of long ones');
 DROP INDEX item_v;
 
+-- ---- groups that only deleted rows connected ----
+
+-- The short rows lie nearer to each later topic than the other topics do.
+TRUNCATE item;
+CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops) WITH (pending_limit = 0);
+INSERT INTO item SELECT -id, times(v + noise(0.25), 0.1) FROM generate_series(0, 2999) id JOIN topic ON t = id / 75 ORDER BY id DESC;
+INSERT INTO item SELECT id, v + noise(0.25) FROM generate_series(1, 3999) id JOIN topic ON t = id / 100 ORDER BY id;
+DELETE FROM item WHERE id <= 0;
+VACUUM ANALYZE item;
+SET hnsw.ef_search = 10;
+SELECT cmp_ok(avg((t = (SELECT id / 100 FROM item ORDER BY item.v <-> q LIMIT 1))::int), '>=', 0.96, 'searches reach all groups')
+FROM (SELECT t, v + noise(0.25) AS q FROM topic, generate_series(1, 10)) s;
+RESET hnsw.ef_search;
+DROP INDEX item_v;
+
 -- ---- lists among NULLs ----
 
 TRUNCATE item;

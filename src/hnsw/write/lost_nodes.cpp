@@ -16,21 +16,35 @@ bool differs_in_length(NeighbourSearch &search, uint32 other)
 	FoundNode node = {};
 	NodeHeader header = {};
 	const float own = search.distance_to(search.value());
-	return search.load_node(other, &node, &header) &&
+	return search.distance().metric() == Metric::kInnerProduct && search.load_node(other, &node, &header) &&
 		   std::abs(search.distance()(node.value, node.value) - own) > kRounding * std::abs(own);
+}
+
+/* Whether a search has ended much farther from the point, node `id`, than most of its neighbours lie. */
+bool ends_outside_group(NeighbourSearch &search, uint32 id, const FoundNode &nearest)
+{
+	constexpr float kTimesAnEdge = 2;
+	FoundNode *neighbours = nullptr;
+	const uint32 count = search.load_neighbours(id, &neighbours);
+	const float own = search.distance_to(search.value());
+	return count > kEdgesOfTwin && nearest.distance - own > kTimesAnEdge * (neighbours[count / 2].distance - own);
 }
 
 } /* namespace */
 
-LostNodes::LostNodes(EdgeWriter &writer, uint64 changes, uint64 seed) : writer_(writer)
+LostNodes::LostNodes(EdgeWriter &writer, After after, uint64 changes, uint64 seed) : writer_(writer), after_(after)
 {
 	constexpr uint64 kChangesPerExamined = 16, kMostPerChange = 2;
+	constexpr uint64 kEnoughForGroups = 512; /* they likely meet any group with half a percent of the nodes */
 	const PageGraph &graph = writer.graph();
-	if (graph.handle().metric() != Metric::kInnerProduct || graph.layout().element == ElementType::kSparse)
+	const bool is_by_product = graph.handle().metric() == Metric::kInnerProduct;
+	if ((after == After::kInserts && !is_by_product) || graph.layout().element == ElementType::kSparse)
 		return;
 	pg_prng_seed(&random_, seed);
 	wanted_ = (changes + pg_prng_uint32(&random_) % kChangesPerExamined) / kChangesPerExamined;
 	allowed_ = wanted_ * kChangesPerExamined * kMostPerChange;
+	if (!is_by_product)
+		wanted_ = Min(wanted_, kEnoughForGroups);
 	if (wanted_ > 0)
 		blocks_ = RelationGetNumberOfBlocks(graph.index());
 }
@@ -79,8 +93,10 @@ bool LostNodes::link_if_lost(uint32 id, std::span<const uint32> neighbours)
 	constexpr uint32 kNarrowBeam = 12;
 	NeighbourSearch &search = writer_.search();
 	NodeHeader header = {};
-	if (neighbours.empty() || !search.begin_at(id, &header) || header.state != NodeState::kLive ||
-		!differs_in_length(search, neighbours.back()))
+	if (neighbours.empty() || !search.begin_at(id, &header) || header.state != NodeState::kLive)
+		return false;
+	const bool is_one_way = differs_in_length(search, neighbours.back());
+	if (!is_one_way && after_ == After::kInserts)
 		return false;
 	const uint32 usual = search.candidates();
 	search.set_candidates(Min(usual, kNarrowBeam));
@@ -89,7 +105,7 @@ bool LostNodes::link_if_lost(uint32 id, std::span<const uint32> neighbours)
 	/* Longer vectors may rightly fill the beam, and a twin needs only its chain (twins.h). */
 	const auto stands_for_it = [&](const FoundNode &node) { return node.id == id || search.has_same_value(node); };
 	if (found.empty() || found.back().distance <= search.distance_to(search.value()) ||
-		std::ranges::any_of(found, stands_for_it))
+		std::ranges::any_of(found, stands_for_it) || (!is_one_way && !ends_outside_group(search, id, found.front())))
 		return false;
 	if (!writer_.link_again(id, found))
 		writer_.link_somewhere(id, found.data(), found.size());
