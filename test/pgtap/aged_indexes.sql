@@ -60,6 +60,7 @@ DROP INDEX item_v;
 TRUNCATE item;
 CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops) WITH (pending_limit = 100000);
 INSERT INTO item SELECT id, noise(CASE WHEN id % 100 = 0 THEN 0.05 ELSE 1 END) FROM generate_series(1, 5100) id;
+ALTER INDEX item_v SET (pending_limit = 0); -- no merge in bulk
 SET max_parallel_maintenance_workers = 1;
 DO $$BEGIN PERFORM hnsw_merge('item_v'); END$$;
 SELECT average_degree AS merged_degree FROM hnsw_stats('item_v') \gset

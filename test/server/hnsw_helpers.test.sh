@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
 # hnsw_helpers.test.sh: the helpers that search ahead of a large merge. The graph is as good as
 # without them, they keep to the settings, and neither side suffers when the other ends.
+STAGE_BIN=$("$(dirname "$0")/../harness/stage_injection.sh" "$(dirname "$0")/../../build/pg-injection") || exit 1
+export STAGE_BIN
 . "$(dirname "$0")/../harness/tap.sh"
 . "$repo/test/server/hnsw/lib.sh"
 . "$repo/test/server/hnsw/copy.sh"
 
 [ "$(getconf _NPROCESSORS_ONLN)" -gt 1 ] || skip_all "a merge has no helpers on one processor"
-settings=(fsync=off jit=off restart_after_crash=off)
+# The graphs are so small that these backlogs would be merged in bulk, which needs no helpers.
+settings=(fsync=off jit=off restart_after_crash=off vecext_test.fewest_planned_rows=100000)
 server_start helpers "${settings[@]}"
 hnsw_prepare
 
