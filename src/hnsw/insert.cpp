@@ -55,7 +55,7 @@ void insert_into_graph(Relation index, const MetaPage &meta, const RowId &row, c
 	const InsertedRow inserted = insert_row(*writer, row, value, {InvalidBlockNumber, 0}, kNoSource);
 	const uint64 new_nodes = inserted.how == Inserted::kAsNode ? 1 : 0;
 	count_new_nodes(index, new_nodes);
-	LostNodes lost(*writer, LostNodes::After::kInserts, new_nodes, inserted.node);
+	LostNodes lost(*writer, new_nodes, inserted.node);
 	while (lost.examine_next()) {
 	}
 	refresh_copy(writer->graph());

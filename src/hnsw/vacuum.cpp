@@ -446,8 +446,7 @@ void repair_graph(Vacuum &vacuum)
 void find_lost_nodes(Vacuum &vacuum)
 {
 	constexpr uint64 kChangesPerDeleted = 4;
-	LostNodes lost(vacuum.writer, LostNodes::After::kDeletions,
-				   Min(vacuum.deleted_nodes * kChangesPerDeleted, vacuum.live_nodes),
+	LostNodes lost(vacuum.writer, Min(vacuum.deleted_nodes * kChangesPerDeleted, vacuum.live_nodes),
 				   read_meta(vacuum.index).recall.removed_nodes);
 	while (lost.examine_next()) {
 		pg::vacuum_delay();

@@ -124,7 +124,7 @@ REINDEX INDEX item_v;
 SELECT cmp_ok(:after_inserts::float8 / codes_scored(), '<', 1.2::float8, 'short rows do not fill the lists of long ones');
 DROP INDEX item_v;
 
--- ---- groups that only deleted rows connected ----
+-- ---- groups around short rows ----
 
 -- The short rows lie nearer to each later topic than the other topics do.
 TRUNCATE item;
@@ -134,7 +134,10 @@ INSERT INTO item SELECT id, v + noise(0.25) FROM generate_series(1, 3999) id JOI
 DELETE FROM item WHERE id <= 0;
 VACUUM ANALYZE item;
 SET hnsw.ef_search = 10;
-SELECT cmp_ok(avg((t = (SELECT id / 100 FROM item ORDER BY item.v <-> q LIMIT 1))::int), '>=', 0.96, 'searches reach all groups')
+SELECT cmp_ok(avg((t = (SELECT id / 100 FROM item ORDER BY item.v <-> q LIMIT 1))::int), '>=', 0.96, 'searches reach all groups when the short rows are gone')
+FROM (SELECT t, v + noise(0.25) AS q FROM topic, generate_series(1, 10)) s;
+INSERT INTO item SELECT -id, times(noise(1), 0.1) FROM generate_series(1, 3999) id;
+SELECT cmp_ok(avg((t = (SELECT id / 100 FROM item ORDER BY item.v <-> q LIMIT 1))::int), '>=', 0.96, 'and when new ones have come')
 FROM (SELECT t, v + noise(0.25) AS q FROM topic, generate_series(1, 10)) s;
 RESET hnsw.ef_search;
 DROP INDEX item_v;

@@ -18,8 +18,8 @@ seeds="5 50 88 101 242 514" long=()
 seeds+=" inverted:45 inverted:64 inverted:76 inverted:152 hnsw:126"
 # In 53, NULLs keep autovacuum away. In 260, VACUUM frees the heads of often updated rows.
 seeds+=" hnsw:53 hnsw:260"
-# In 5003, the last rows of a new model stay pending.
-seeds+=" inverted:5003"
+# In 5003, the last rows of a new model stay pending. In 70073, late rows draw searches away from the topics.
+seeds+=" inverted:5003 hnsw:70073"
 if in_long_run "fresh lives, with large tables, real embeddings and targets of recall"; then
 	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)
 	for seed in $(seq "${SEED:-1}" $((${SEED:-1} + $(scaled 2) - 1))); do seeds+=" hnsw:$seed inverted:$seed"; done

@@ -20,30 +20,32 @@ bool differs_in_length(NeighbourSearch &search, uint32 other)
 		   std::abs(search.distance()(node.value, node.value) - own) > kRounding * std::abs(own);
 }
 
-/* Whether a search has ended much farther from the point, node `id`, than most of its neighbours lie. */
+/* Whether a search has ended much farther from the point, node `id`, than its nearer neighbours lie. In a small group,
+ * most edges lead to other groups. */
 bool ends_outside_group(NeighbourSearch &search, uint32 id, const FoundNode &nearest)
 {
 	constexpr float kTimesAnEdge = 2;
+	constexpr uint32 kEdgesPerNearOne = 8;
 	FoundNode *neighbours = nullptr;
 	const uint32 count = search.load_neighbours(id, &neighbours);
 	const float own = search.distance_to(search.value());
-	return count > kEdgesOfTwin && nearest.distance - own > kTimesAnEdge * (neighbours[count / 2].distance - own);
+	return count > kEdgesOfTwin &&
+		   nearest.distance - own > kTimesAnEdge * (neighbours[count / kEdgesPerNearOne].distance - own);
 }
 
 } /* namespace */
 
-LostNodes::LostNodes(EdgeWriter &writer, After after, uint64 changes, uint64 seed) : writer_(writer), after_(after)
+LostNodes::LostNodes(EdgeWriter &writer, uint64 changes, uint64 seed) : writer_(writer)
 {
 	constexpr uint64 kChangesPerExamined = 16, kMostPerChange = 2;
 	constexpr uint64 kEnoughForGroups = 512; /* they likely meet any group with half a percent of the nodes */
 	const PageGraph &graph = writer.graph();
-	const bool is_by_product = graph.handle().metric() == Metric::kInnerProduct;
-	if ((after == After::kInserts && !is_by_product) || graph.layout().element == ElementType::kSparse)
+	if (graph.layout().element == ElementType::kSparse)
 		return;
 	pg_prng_seed(&random_, seed);
 	wanted_ = (changes + pg_prng_uint32(&random_) % kChangesPerExamined) / kChangesPerExamined;
 	allowed_ = wanted_ * kChangesPerExamined * kMostPerChange;
-	if (!is_by_product)
+	if (graph.handle().metric() != Metric::kInnerProduct)
 		wanted_ = Min(wanted_, kEnoughForGroups);
 	if (wanted_ > 0)
 		blocks_ = RelationGetNumberOfBlocks(graph.index());
@@ -95,9 +97,6 @@ bool LostNodes::link_if_lost(uint32 id, std::span<const uint32> neighbours)
 	NodeHeader header = {};
 	if (neighbours.empty() || !search.begin_at(id, &header) || header.state != NodeState::kLive)
 		return false;
-	const bool is_one_way = differs_in_length(search, neighbours.back());
-	if (!is_one_way && after_ == After::kInserts)
-		return false;
 	const uint32 usual = search.candidates();
 	search.set_candidates(Min(usual, kNarrowBeam));
 	const std::span<FoundNode> found = search_from_top(search, 0);
@@ -105,7 +104,9 @@ bool LostNodes::link_if_lost(uint32 id, std::span<const uint32> neighbours)
 	/* Longer vectors may rightly fill the beam, and a twin needs only its chain (twins.h). */
 	const auto stands_for_it = [&](const FoundNode &node) { return node.id == id || search.has_same_value(node); };
 	if (found.empty() || found.back().distance <= search.distance_to(search.value()) ||
-		std::ranges::any_of(found, stands_for_it) || (!is_one_way && !ends_outside_group(search, id, found.front())))
+		std::ranges::any_of(found, stands_for_it))
+		return false;
+	if (!differs_in_length(search, neighbours.back()) && !ends_outside_group(search, id, found.front()))
 		return false;
 	if (!writer_.link_again(id, found))
 		writer_.link_somewhere(id, found.data(), found.size());

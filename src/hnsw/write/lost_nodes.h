@@ -4,8 +4,9 @@
  * A node is *lost* if a narrow search for its own value misses it. It then gets edges from where that search ended.
  *
  * By inner product, a short vector chooses long ones as its neighbours, but they do not choose it. So it gets no edge
- * from long vectors that arrive later, although its searches now end among them. With any distance, deleted nodes may
- * have been the only ways between groups. Without unequal lengths, only a search that ends outside the group counts.
+ * from long vectors that arrive later, although its searches now end among them. With any distance, later rows at the
+ * centre of the data do the same to the groups around it. Deleted nodes may also have been the only ways between
+ * groups. Except for unequal lengths by inner product, only a search that ends outside the node's group counts.
  *
  * The caller holds kGraphLock, and calls refresh_copy() afterwards. Each change is one that an insertion could make,
  * so the caller may stop at any time.
@@ -22,11 +23,9 @@ namespace vecext::hnsw {
 
 class LostNodes {
 public:
-	enum class After : uint8 { kInserts, kDeletions };
-
 	/* The sample grows with `changes`, the number of nodes that were just added or removed. It is empty for sparse
-	 * vectors, and after inserts with another distance than the inner product. Equal seeds give equal samples. */
-	LostNodes(EdgeWriter &writer, After after, uint64 changes, uint64 seed);
+	 * vectors. Equal seeds give equal samples. */
+	LostNodes(EdgeWriter &writer, uint64 changes, uint64 seed);
 
 	/* Examines one node, and links it if it is lost. False when the sample has ended. */
 	bool examine_next();
@@ -38,7 +37,6 @@ private:
 	bool link_if_lost(uint32 id, std::span<const uint32> neighbours);
 
 	EdgeWriter &writer_;
-	After after_;
 	pg_prng_state random_ = {};
 	BlockNumber blocks_ = 0;
 	uint64 wanted_ = 0, allowed_ = 0;     /* further nodes to examine; each lost one raises the first */

@@ -182,7 +182,7 @@ uint64 renew_copy(Merge &merge)
 void link_lost_nodes(Merge &merge, uint64 seed, bool gives_way)
 {
 	GivingWay giving_way(gives_way ? merge.index : nullptr);
-	LostNodes lost(merge.writer, LostNodes::After::kInserts, merge.merged, seed);
+	LostNodes lost(merge.writer, merge.merged, seed);
 	while (lost.examine_next() && !giving_way.is_time() && pages::has_room_to_merge()) {
 	}
 	refresh_copy(merge.writer.graph());

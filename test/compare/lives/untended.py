@@ -58,6 +58,8 @@ class UntendedLife(Life):
             self.values[: len(self.values) // 8] *= 20
         if drafts := choices.pick("drafts", DRAFTS, plain=0.65):
             self.begin_with_drafts(drafts)
+        if choices.pick("late rows at the centre", [False, True], plain=0.5):
+            self.events.append(self.add_central_rows)
 
     def begin_with_drafts(self, drafts: str) -> None:
         self.final_values, is_query = self.values.copy(), self.vectors.is_query
@@ -213,6 +215,18 @@ class UntendedLife(Life):
         for ids in np.array_split(np.flatnonzero(self.is_live), 4):
             self.update(ids, self.values[ids])
             self.wait_for_rest()
+
+    def add_central_rows(self) -> None:
+        """They double the table, and lie nearer to each topic than the other topics do. No query is like them."""
+        live = self.values[self.is_live]
+        rows = live.mean(axis=0) + 0.3 * live.std(axis=0) * self.random.normal(size=live.shape)
+        ids, added = len(self.values) + np.arange(len(rows)), (0, len(rows))
+        self.values = np.vstack([self.values, rows], dtype=np.float32)
+        self.vectors = Vectors(self.values, np.pad(self.vectors.is_outlier, added), np.pad(self.vectors.is_query, added))
+        self.is_live = np.pad(self.is_live, added, constant_values=True)
+        self.disturbed = np.empty(0, int)
+        self.copy("items", ids, self.values[ids])
+        self.count_rows()
 
     def clear_vectors(self) -> None:
         ids = self.sample(self.is_live, self.is_live.sum() // 3)
