@@ -16,6 +16,7 @@ from pathlib import Path
 
 import numpy as np
 import qdrant_shard
+from collection import Collection
 from matrices import Ids, Matrix, exact_neighbours, normalized, read_matrix, recall
 from memory_group import MemoryGroup, cache, evict
 from searches import LIMIT
@@ -30,7 +31,7 @@ OVERSAMPLINGS = (1, 1.5, 2, 3)
 MB = 1 << 20
 COMMON_SETTINGS = ("autovacuum=off", "jit=off", "enable_seqscan=off", "max_connections=20", "wal_buffers=2MB")
 
-System = Postgres | Qdrant
+System = Postgres | Collection | Qdrant
 
 
 @contextmanager
@@ -190,6 +191,11 @@ def main() -> None:
     if options.reuse_peer != "yes" or not qdrant.place.exists():
         say("building Qdrant's shard without a limit")
         build_qdrant(qdrant, base)
+    for index in ("lists", "graph"):
+        collection = systems[f"vecextd, {index}"] = Collection(options.base.with_suffix(f".{index}"), queries)
+        if options.reuse_peer != "yes" or not collection.place.exists():
+            say(f"building a collection's {index} without a limit")
+            collection.create(base, has_graph=index == "graph")
     if options.pgvector:
         pgvector = systems[PGVECTOR] = Postgres(options.base.with_suffix(".pgvector"), options.pgvector, queries)
         if options.reuse_peer != "yes" or not pgvector.place.exists():

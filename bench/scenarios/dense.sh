@@ -110,7 +110,7 @@ measure_dense() { # SCRIPT OPTION...
 	PGDATABASE=bench_vecext python "bench/dense/$1" --base "$BASE" --queries "$QUERY_FILE" --metric "$METRIC" --rounds "$ROUNDS" "${@:2}"
 }
 
-## disk-SET          500,000 rows with memory for a quarter of them, beside Qdrant's engine; cosine sets (root)
+## disk-SET          500,000 rows with memory for a quarter of them, beside vecextd and Qdrant; cosine sets (root)
 ##                     PGVECTOR_BIN=directory adds a PostgreSQL with pgvector; REUSE_INDEX=yes keeps vecext's data
 ##                     vecext has lists, or a graph with VECEXT_WITH="layout = compact, exact = heap, code_bits = 2"
 scenario_disk() {
@@ -118,8 +118,9 @@ scenario_disk() {
 	install_requirements bench/dense
 	QUERIES=30000 use_set "$SET" 500000
 	QUERIES=30000 make_vectors
-	stage_extension
-	PYTHONPATH=bench/dense python bench/disk/measure.py --base "$BASE" --queries "$QUERY_FILE" --vecext "$STAGE_BIN" \
+	build_vecextd
+	PYTHONPATH=bench/dense:test/e2e/cluster:test/e2e/python python bench/disk/measure.py \
+		--base "$BASE" --queries "$QUERY_FILE" --vecext "$STAGE_BIN" \
 		--pgvector "${PGVECTOR_BIN:-}" --graph "$(graph_options)" --codes "$VECEXT_WITH" \
 		--rounds "$ROUNDS" --clients "$CLIENTS" --reuse-peer "$REUSE_PEER" --reuse-index "$REUSE_INDEX"
 }
