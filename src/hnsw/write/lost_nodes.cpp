@@ -9,6 +9,11 @@ namespace vecext::hnsw {
 
 namespace {
 
+/* How many more nodes this process may examine. It outlasts a sample, because a single row earns too few to follow up
+ * a lost node. */
+constexpr uint64 kMostSaved = 512;
+uint64 allowance = kMostSaved;
+
 /* Among vectors of one length, nearness is mutual. Most indexes by inner product have such vectors. */
 bool differs_in_length(NeighbourSearch &search, uint32 other)
 {
@@ -44,7 +49,7 @@ LostNodes::LostNodes(EdgeWriter &writer, uint64 changes, uint64 seed) : writer_(
 		return;
 	pg_prng_seed(&random_, seed);
 	wanted_ = (changes + pg_prng_uint32(&random_) % kChangesPerExamined) / kChangesPerExamined;
-	allowed_ = wanted_ * kChangesPerExamined * kMostPerChange;
+	allowance = Min(allowance, kMostSaved) + changes * kMostPerChange;
 	if (graph.handle().metric() != Metric::kInnerProduct)
 		wanted_ = Min(wanted_, kEnoughForGroups);
 	if (wanted_ > 0)
@@ -54,12 +59,12 @@ LostNodes::LostNodes(EdgeWriter &writer, uint64 changes, uint64 seed) : writer_(
 bool LostNodes::examine_next()
 {
 	constexpr uint64 kExaminedPerLost = 32;
-	if (wanted_ == 0 || allowed_ == 0)
+	if (wanted_ == 0 || allowance == 0)
 		return false;
 	CHECK_FOR_INTERRUPTS();
 	wanted_--;
-	allowed_--;
-	const uint32 id = suspect_count_ > 0 && allowed_ % 2 == 0 ? suspects_[--suspect_count_] : random_node();
+	allowance--;
+	const uint32 id = suspect_count_ > 0 && allowance % 2 == 0 ? suspects_[--suspect_count_] : random_node();
 	if (id == kNoNode)
 		return true;
 	uint32 ids[LayerSearch::kMaxSlots];

@@ -24,7 +24,7 @@ namespace vecext::hnsw {
 class LostNodes {
 public:
 	/* The sample grows with `changes`, the number of nodes that were just added or removed. It is empty for sparse
-	 * vectors. Equal seeds give equal samples. */
+	 * vectors. The seed chooses its nodes. */
 	LostNodes(EdgeWriter &writer, uint64 changes, uint64 seed);
 
 	/* Examines one node, and links it if it is lost. False when the sample has ended. */
@@ -39,7 +39,7 @@ private:
 	EdgeWriter &writer_;
 	pg_prng_state random_ = {};
 	BlockNumber blocks_ = 0;
-	uint64 wanted_ = 0, allowed_ = 0;     /* further nodes to examine; each lost one raises the first */
+	uint64 wanted_ = 0;                   /* further nodes to examine; each lost one adds some */
 	uint32 suspects_[kMostSuspects] = {}; /* neighbours of lost nodes */
 	uint32 suspect_count_ = 0;
 };
