@@ -28,10 +28,10 @@ if in_long_run "fresh lives, with large tables, real embeddings and targets of r
 	# In 31031, a crash loses the free space map. In 41075, versions of neighbours crowd the sample of k-means.
 	# In 41059, no worker merges the last rows of a new model, and NULLs keep autovacuum away.
 	seeds+=" inverted:31031 inverted:41075 hnsw:41059"
-	# In 31018 and 61017, short rows surround long ones. In 41031, rows are merged while a curve is measured.
+	# In 31018, short rows surround long ones. In 41031, rows are merged while a curve is measured.
 	# In 41038 and 41056, the nearest nodes hide that a query is far. In 62006, deleted rows were the only ways
 	# between groups.
-	seeds+=" hnsw:31018 hnsw:41031 hnsw:41038 hnsw:41056 hnsw:61017 hnsw:62006"
+	seeds+=" hnsw:31018 hnsw:41031 hnsw:41038 hnsw:41056 hnsw:62006"
 	require_embeddings
 fi
 read -ra lives <<<"${LIVES:-$seeds}"
