@@ -192,7 +192,8 @@ def main() -> None:
         say("building Qdrant's shard without a limit")
         build_qdrant(qdrant, base)
     for index in ("lists", "graph"):
-        collection = systems[f"vecextd, {index}"] = Collection(options.base.with_suffix(f".{index}"), queries)
+        collection = Collection(options.base.with_suffix(f".vecextd-{index}"), queries)
+        systems[f"vecextd, {index}"] = collection
         if options.reuse_peer != "yes" or not collection.place.exists():
             say(f"building a collection's {index} without a limit")
             collection.create(base, has_graph=index == "graph")
