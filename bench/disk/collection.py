@@ -19,7 +19,7 @@ BATCH = 500
 
 
 def as_json(body: object) -> bytes:
-    return orjson.dumps(body, option=orjson.OPT_SERIALIZE_NUMPY)
+    return bytes(orjson.dumps(body, option=orjson.OPT_SERIALIZE_NUMPY))
 
 
 def nearest_ids(connection: http.client.HTTPConnection, body: bytes) -> list[int]:
