@@ -1,4 +1,4 @@
-"""The systems of `bench/run disk-SET`. Each runs in processes of its own, so that a control group can hold it."""
+"""PostgreSQL and Qdrant for `bench/run disk-SET`. Each has its own processes, so that a control group can hold it."""
 
 import json
 import os
