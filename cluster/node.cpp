@@ -35,6 +35,7 @@
 #include "collection/catalog/cache_use.h"
 #include "collection/catalog/pending_points.h"
 #include "collection/inspection.h"
+#include "collection/graph_watch.h"
 #include "collection/metadata/optimizers.h"
 #include "collection/table_of_content.h"
 #include "config/cpu.h"
@@ -428,6 +429,7 @@ Node::Node(const Settings &settings)
 		start_snapshots();
 		start_embedding();
 		start_following();
+		start_graph_watch();
 		start_apis();
 		if (!settings.storage.recovery_mode)
 			snapshots_->start_schedule();
@@ -533,6 +535,17 @@ void Node::start_following()
 												   });
 }
 
+void Node::start_graph_watch()
+{
+	if (settings_.storage.recovery_mode)
+		return;
+	graph_watch_ = std::make_unique<collection::GraphWatch>(*toc_, [this](const auto &change, auto timeout) {
+		toc_->write_gate().require_open();
+		return cluster_ ? cluster_->apply(change, timeout)
+						: toc_->apply(change, std::chrono::steady_clock::now() + timeout);
+	});
+}
+
 void Node::start_apis()
 {
 	const config::ServiceSettings &service = settings_.service;
@@ -578,6 +591,7 @@ void Node::stop_apis()
 void Node::stop()
 {
 	stop_apis();
+	graph_watch_.reset();
 	follower_.reset();
 	if (embedded_columns_)
 		embedded_columns_->stop();

@@ -22,6 +22,9 @@ namespace vecext {
 namespace consensus {
 class EtcdStore;
 }
+namespace collection {
+class GraphWatch;
+}
 namespace embedding {
 class EmbeddedColumns;
 }
@@ -69,6 +72,7 @@ private:
 	void start_snapshots();
 	void start_embedding();
 	void start_following();
+	void start_graph_watch();
 	void start_apis();
 	std::string start_postgres();
 	void open_collections(const std::string &conninfo);
@@ -95,6 +99,7 @@ private:
 	std::shared_ptr<inference::Embedder> embedder_;
 	std::shared_ptr<embedding::EmbeddedColumns> embedded_columns_; /* null on a peer */
 	std::unique_ptr<source::Follower> follower_;                   /* null with an external server */
+	std::unique_ptr<collection::GraphWatch> graph_watch_;
 	std::shared_ptr<dispatch::Dispatcher> dispatcher_;
 	std::shared_ptr<snapshot::Snapshots> snapshots_;
 	std::shared_ptr<const auth::Authenticator> authenticator_;

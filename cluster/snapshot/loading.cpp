@@ -6,6 +6,7 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
+#include "collection/graph_room.h"
 #include "collection/table_of_content.h"
 #include "postgres/retry_on_lock.h"
 #include "shard/sql/vector_sql.h"
@@ -170,6 +171,18 @@ void check_loadable(const Context &context, const ShardsContents &shards, const 
 					Task &task)
 {
 	require_room_for(context, points_of(plan_loads(shards, definition, task)), definition);
+}
+
+std::vector<std::string> vectors_for_lists(const Context &context, const ShardsContents &shards,
+										   const StoredCollection &definition, Task &task)
+{
+	std::vector<std::string> vectors;
+	if (collection::disk_graphs(definition, 1).empty()) /* counting reads all ids */
+		return vectors;
+	const uint64_t points = points_of(plan_loads(shards, definition, task));
+	for (const auto &graph : collection::graphs_without_room(*context.pool, collection::disk_graphs(definition, points)))
+		vectors.push_back(graph.vector);
+	return vectors;
 }
 
 std::map<model::ShardId, uint64_t> least_shard_bytes(const ShardsContents &shards, const StoredCollection &definition,

@@ -17,6 +17,10 @@ void check_ids(const ShardsContents &shards, const collection::StoredCollection 
 void check_loadable(const Context &context, const ShardsContents &shards,
 					const collection::StoredCollection &definition, Task &task);
 
+/* The vectors whose graphs alone would be too large for this node, with the points of these shards. */
+std::vector<std::string> vectors_for_lists(const Context &context, const ShardsContents &shards,
+										   const collection::StoredCollection &definition, Task &task);
+
 /* A lower bound on the size of each shard's table. Shards without points are left out. */
 std::map<model::ShardId, uint64_t> least_shard_bytes(const ShardsContents &shards,
 													 const collection::StoredCollection &definition, Task &task);

@@ -73,9 +73,12 @@ public:
 	void recover(Task &task) const
 	{
 		task.set_collection(added_.name);
-		const auto staged = load_shards(context_, contents_.shards, definition_, task);
+		Amendment amendment = amendment_;
+		amendment.lists = vectors_for_lists(context_, contents_.shards, definition_, task);
+		const auto staged =
+			load_shards(context_, contents_.shards, context_.toc->plan(added_, amendment, existing_), task);
 		task.begin_step("entering the collection");
-		context_.toc->create_from(*staged, added_, amendment_, existing_);
+		context_.toc->create_from(*staged, added_, amendment, existing_);
 	}
 
 private:

@@ -39,6 +39,8 @@ model::CollectionMetadata amended(model::CollectionMetadata collection, const Am
 	model::UpdateCollection update;
 	update.params = amendment.params;
 	apply_edit(update, rules, &collection);
+	for (const std::string &vector : amendment.lists)
+		apply_edit(ChooseLists{vector}, rules, &collection);
 	collection.ring = amendment.ring.value_or(collection.ring);
 	return collection;
 }

@@ -16,6 +16,7 @@ struct Amendment {
 	std::optional<model::CollectionParamsDiff> params{};
 	std::map<std::string, model::PayloadFieldSchema> fields{}; /* a path that has an index keeps it */
 	std::optional<model::RingVersion> ring{};
+	std::vector<std::string> lists{}; /* the vectors whose graphs would be too large */
 };
 
 model::CollectionMetadata amended(model::CollectionMetadata collection, const Amendment &amendment,

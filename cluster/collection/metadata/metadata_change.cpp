@@ -74,6 +74,14 @@ void choose_index_kind(const model::HnswConfig &hnsw, const ChangeRules &rules, 
 		(params->has_lists || rules.knows_lists) && shard::suits_lists(*params, merged(hnsw, params->hnsw));
 }
 
+/* Whether the vector has lists that only ChooseLists gives. A request that repeats its settings must not undo that. */
+bool has_outgrown_graph(const model::CollectionConfig &config, const std::string &vector)
+{
+	const model::VectorParams &params = config.vectors.at(vector);
+	const model::HnswConfig hnsw = merged(config.hnsw, params.hnsw);
+	return params.has_lists && shard::allows_lists(params, hnsw) && !shard::suits_lists(params, hnsw);
+}
+
 bool sets_memory(const model::UpdateCollection &request, const std::string &vector)
 {
 	const auto sets = [](const auto &diff) { return diff.on_disk || diff.memory; };
@@ -88,11 +96,22 @@ struct CollectionEditor {
 
 	bool operator()(const model::UpdateCollection &request) const
 	{
-		collection.config = changed_config(collection.config, request);
+		const model::CollectionConfig before =
+			std::exchange(collection.config, changed_config(collection.config, request));
 		for (auto &[name, params] : collection.config.vectors)
-			if (sets_memory(request, name))
+			if (sets_memory(request, name) &&
+				!(has_outgrown_graph(before, name) && has_outgrown_graph(collection.config, name)))
 				choose_index_kind(collection.config.hnsw, rules, &params);
 		return true;
+	}
+
+	bool operator()(const ChooseLists &request) const
+	{
+		const auto found = collection.config.vectors.find(request.vector);
+		if (found == collection.config.vectors.end() || !rules.knows_lists ||
+			!shard::allows_lists(found->second, merged(collection.config.hnsw, found->second.hnsw)))
+			return false;
+		return !std::exchange(found->second.has_lists, true);
 	}
 
 	bool operator()(const CreateFieldIndex &request) const

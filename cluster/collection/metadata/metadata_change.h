@@ -36,8 +36,13 @@ struct DeleteVectorName {
 	std::string vector;
 };
 
-using CollectionEdit =
-	std::variant<model::UpdateCollection, CreateFieldIndex, DeleteFieldIndex, CreateVectorName, DeleteVectorName>;
+/* Replaces a graph that is too large for a node's memory. It changes nothing unless the vector allows lists. */
+struct ChooseLists {
+	std::string vector;
+};
+
+using CollectionEdit = std::variant<model::UpdateCollection, CreateFieldIndex, DeleteFieldIndex, CreateVectorName,
+									DeleteVectorName, ChooseLists>;
 
 struct AddCollection {
 	std::string name;

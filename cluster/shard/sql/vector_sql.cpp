@@ -128,6 +128,26 @@ bool has_codes(const model::QuantizationConfig &config, const VectorParams &para
 		   !(is_l1 && std::holds_alternative<model::TurboQuantization>(config));
 }
 
+uint64_t rabitq_bits(const model::TurboQuantization &turbo)
+{
+	constexpr uint64_t bits[] = {1, 2, 2, 4, 8};
+	return bits[turbo.bits.value_or(model::TurboQuantization::kBits4)];
+}
+
+uint64_t rabitq_bits(const model::BinaryQuantization &binary)
+{
+	return binary.encoding.value_or(model::BinaryQuantization::kOneBit) == model::BinaryQuantization::kOneBit ? 1 : 2;
+}
+
+/* Of the codes that on_disk_options() selects. */
+uint64_t on_disk_code_bytes(const model::QuantizationConfig &config, uint64_t dimensions)
+{
+	if (const auto *turbo = std::get_if<model::TurboQuantization>(&config))
+		return dimensions * rabitq_bits(*turbo) / 8;
+	const auto *binary = std::get_if<model::BinaryQuantization>(&config);
+	return binary ? dimensions * rabitq_bits(*binary) / 8 : code_bytes(config, dimensions);
+}
+
 /* Options of an index, as they stand behind others, for each kind of quantization. */
 struct QuantizationOptions {
 	std::string operator()(const model::ScalarQuantization &scalar) const
@@ -157,8 +177,7 @@ struct QuantizationOptions {
 
 	std::string operator()(const model::TurboQuantization &turbo) const
 	{
-		constexpr const char *bits[] = {"1", "2", "2", "4", "8"};
-		return std::string(", code_bits = ") + bits[turbo.bits.value_or(model::TurboQuantization::kBits4)];
+		return ", code_bits = " + std::to_string(rabitq_bits(turbo));
 	}
 };
 
@@ -176,7 +195,7 @@ std::optional<std::string> on_disk_options(const std::optional<model::Quantizati
 		return params.size <= kMaxCodeBytes ? std::optional(options) : std::nullopt;
 	if (!binary)
 		return options;
-	return options + ", code_bits = " + (binary->encoding.value_or(binary->kOneBit) == binary->kOneBit ? "1" : "2");
+	return options + ", code_bits = " + std::to_string(rabitq_bits(*binary));
 }
 
 struct DenseOperands {
@@ -236,6 +255,13 @@ std::string dense_index_sql(const char *method, const VectorColumn &vector)
 					   opclass_of(vector.params));
 }
 
+/* Where Qdrant builds a graph for each tenant, one graph serves them all. Unset if there is none. */
+std::optional<uint64_t> graph_m(const model::HnswConfig &hnsw)
+{
+	const uint64_t links = hnsw.m > 0 ? hnsw.m : hnsw.payload_m.value_or(0);
+	return links == 0 ? std::nullopt : std::optional(std::clamp<uint64_t>(links, 2, 100));
+}
+
 template <class Settings> bool is_cold(const Settings &settings)
 {
 	return settings.memory ? settings.memory == model::Memory::kCold : settings.on_disk.value_or(false);
@@ -264,10 +290,25 @@ bool leaves_vectors_on_disk(const VectorParams &params)
 	return is_cold(params) && params.size >= kFewestDimensions;
 }
 
+bool allows_lists(const VectorParams &params, const model::HnswConfig &hnsw)
+{
+	return leaves_vectors_on_disk(params) && (!hnsw.memory || is_cold(hnsw)) &&
+		   params.distance != Distance::kManhattan && !params.multivector && !is_wide(params);
+}
+
 bool suits_lists(const VectorParams &params, const model::HnswConfig &hnsw)
 {
-	return leaves_vectors_on_disk(params) && is_cold(hnsw) && params.distance != Distance::kManhattan &&
-		   !params.multivector && !is_wide(params);
+	return allows_lists(params, hnsw) && is_cold(hnsw);
+}
+
+/* A bulk load with m = 0 will probably get the default. */
+uint64_t on_disk_node_bytes(const VectorColumn &vector, const std::optional<model::QuantizationConfig> &quantization)
+{
+	constexpr uint64_t kHeaderBytes = 48, kBytesPerM = 12, kDefaultM = 16;
+	const auto &config = vector.params.quantization ? vector.params.quantization : quantization;
+	const uint64_t dimensions = vector.params.size;
+	return kHeaderBytes + kBytesPerM * graph_m(vector.hnsw).value_or(kDefaultM) +
+		   (config && has_codes(*config, vector.params) ? on_disk_code_bytes(*config, dimensions) : dimensions / 2);
 }
 
 bool is_wide(const VectorParams &params)
@@ -415,9 +456,8 @@ std::optional<std::string> index_sql(const VectorColumn &vector,
 {
 	if (vector.sparse)
 		return "USING inverted (" + vector.column + " sparsevec_ip_ops)";
-	/* Where Qdrant builds a graph for each tenant, one graph serves them all. */
-	const uint64_t links = vector.hnsw.m > 0 ? vector.hnsw.m : vector.hnsw.payload_m.value_or(0);
-	if (links == 0 || is_wide(vector.params))
+	const uint64_t m = graph_m(vector.hnsw).value_or(0);
+	if (m == 0 || is_wide(vector.params))
 		return std::nullopt;
 	if (vector.params.multivector) {
 		if (!higher_is_better(vector.params.distance))
@@ -426,7 +466,6 @@ std::optional<std::string> index_sql(const VectorColumn &vector,
 	}
 	if (vector.params.has_lists)
 		return dense_index_sql("inverted", vector);
-	const uint64_t m = std::clamp<uint64_t>(links, 2, 100);
 	const uint64_t ef = std::clamp<uint64_t>(vector.hnsw.ef_construct, std::max<uint64_t>(4, 2 * m), 1000);
 	std::string sql = fmt::format("{} WITH (m = {}, ef_construction = {}", dense_index_sql("hnsw", vector), m, ef);
 	const auto &config = vector.params.quantization ? vector.params.quantization : quantization;

@@ -73,9 +73,14 @@ std::string replacement_sql(const std::string &column, const std::string &value)
 /* Whether the index of index_sql() is to hold only codes and links. */
 bool leaves_vectors_on_disk(const model::VectorParams &params);
 
-/* Whether lists serve better than a graph: both the vectors and their index are to stay on disk. `hnsw` is the
- * collection's with the vector's own. */
+/* Whether lists may replace the graph: the vectors are on disk, and `memory` does not ask for the graph in memory.
+ * `hnsw` is the collection's with the vector's own. */
+bool allows_lists(const model::VectorParams &params, const model::HnswConfig &hnsw);
+/* Whether they do so at any size, because the index is to stay on disk too. */
 bool suits_lists(const model::VectorParams &params, const model::HnswConfig &hnsw);
+
+/* About what a point takes in the graph of a vector that allows lists. */
+uint64_t on_disk_node_bytes(const VectorColumn &vector, const std::optional<model::QuantizationConfig> &quantization);
 
 /* An index that is cheap to keep, and serves only exact searches. It never equals one of index_sql(). */
 std::optional<std::string> scan_index_sql(const VectorColumn &vector);

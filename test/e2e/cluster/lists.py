@@ -123,6 +123,64 @@ def test_a_snapshot_has_lists_and_a_patch_changes_the_index(cluster, peers):
     same(method(node, "copied"), "inverted")
 
 
+# Half of that cache is for graphs. At m = 48, it holds about 4,500 of these points.
+LITTLE_CACHE = {"postgres.shared_buffers_mb": 6, "postgres.settings.effective_cache_size": "6MB"}
+WITH_GRAPH = CONFIG | {"hnsw_config": {"full_scan_threshold": 10, "m": 48}}
+
+
+def add_points(node, name, first, count=POINTS):
+    batch = {"ids": list(range(first, first + count)), "vectors": [vector(first + i) for i in range(count)]}
+    node.put(f"/collections/{name}/points?wait=true", {"batch": batch})
+
+
+def await_lists(node, name):
+    wait_until(lambda: method(node, name) == "inverted", f"lists for {name}")
+    same(ids(node, f"/collections/{name}", query=VECTORS[7], limit=1), [7])
+
+
+def test_a_graph_that_outgrows_the_memory_gives_way_to_lists(cluster):
+    node = cluster.single(LITTLE_CACHE, name="little").start()
+    kept = WITH_GRAPH | {"hnsw_config": WITH_GRAPH["hnsw_config"] | {"memory": "cached"}}
+    for name, config, count in (("kept", kept, 2 * POINTS), ("small", WITH_GRAPH, 2000), ("large", WITH_GRAPH, 2100)):
+        node.put(f"/collections/{name}", config)
+        add_points(node, name, 0, count)
+    same(method(node, "large"), "hnsw")
+    before = node.get("/collections/large")["config"]
+    add_points(node, "large", 2100, 900)  # each graph would fit alone
+    await_lists(node, "large")
+    same([method(node, name) for name in ("kept", "small")], ["hnsw", "hnsw"])
+    same(node.get("/collections/large")["config"], before)
+
+    node.delete("/collections/small")
+    node.patch("/collections/large", {"hnsw_config": {"on_disk": False}, "vectors": {"": ON_DISK}})
+    node.restart()
+    same(method(node, "large"), "inverted")
+    node.patch("/collections/large", {"hnsw_config": {"memory": "cached"}})
+    same(method(node, "large"), "hnsw")
+
+
+def test_a_bulk_load_and_a_recovery_build_no_graph_that_is_too_large(cluster):
+    node = cluster.single(LITTLE_CACHE | {"postgres.settings.log_statement": "ddl"}, name="loading").start()
+    node.put("/collections/loaded", CONFIG | {"hnsw_config": {"m": 0}})
+    add_points(node, "loaded", 0, 4 * POINTS)
+    wait_until(lambda: "gets lists" in node.log(), "the choice of lists")
+    node.patch("/collections/loaded", {"hnsw_config": {"m": 16}})
+    await_lists(node, "loaded")
+    restore(node, "copied", snapshot_of(node, "loaded"))
+    same(method(node, "copied"), "inverted")
+    assert "USING inverted" in node.log() and "USING hnsw" not in node.log()
+
+
+def test_all_replicas_get_lists_when_one_peer_needs_them(cluster):
+    roomy = cluster.peer().start()
+    little = cluster.peer(LITTLE_CACHE, roomy).start()
+    wait_for_agreement([roomy, little])
+    roomy.put("/collections/shared?timeout=60", WITH_GRAPH | {"replication_factor": 2})
+    add_points(roomy, "shared", 0, 2 * POINTS)
+    for peer in (little, roomy):
+        await_lists(peer, "shared")
+
+
 def test_a_peer_with_an_older_extension_keeps_the_cluster_at_graphs(cluster):
     server = Server(cluster.directory / "older").start()
     try:

@@ -1,0 +1,42 @@
+/*
+ * graph_watch.cpp: see graph_watch.h.
+ */
+#include "collection/graph_watch.h"
+
+#include <spdlog/spdlog.h>
+
+#include "collection/table_of_content.h"
+
+namespace vecext::collection {
+
+GraphWatch::GraphWatch(const TableOfContent &toc, Apply apply) : toc_(toc), apply_(std::move(apply))
+{
+	task_.start({"graph watch", std::chrono::seconds(1), logging::Failures::kExpected}, [this] { look(); });
+}
+
+void GraphWatch::look()
+{
+	constexpr std::chrono::seconds kTimeout{2}, kPauseAfterFailure{30};
+	DiskGraphs graphs;
+	for (const std::string &name : toc_.names())
+		if (const std::shared_ptr<Collection> collection = toc_.find(name)) {
+			const StatePtr now = collection->state();
+			std::ranges::move(disk_graphs(now->stored, now->local_points()), std::back_inserter(graphs));
+		}
+	if (graphs == fitting_)
+		return;
+	const DiskGraphs too_large = graphs_without_room(toc_.pool(), graphs);
+	if (too_large.empty()) {
+		fitting_ = std::move(graphs);
+		return;
+	}
+	const DiskGraph &largest = too_large.back();
+	task_.set_next_pause(kPauseAfterFailure);
+	if (!apply_(EditCollection{largest.collection, ChooseLists{largest.vector}}, kTimeout).changed)
+		return;
+	spdlog::info("collection {}: vector \"{}\" gets lists, because its graph of {} MB is too large for the memory",
+				 largest.collection, largest.vector, largest.bytes >> 20);
+	task_.set_next_pause({});
+}
+
+} /* namespace vecext::collection */
