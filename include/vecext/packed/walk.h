@@ -103,7 +103,7 @@ private:
 	float code_error(float norm_squared, float spread) const;
 	bool codes_are_blind(const Graph &graph);
 	bool measures_are_blind() const;
-	float peek(const Graph &graph, uint32_t record);
+	float peek(const Graph &graph, uint32_t record, Reading *reading);
 	void set_limits();
 	bool keep_score(float score);
 	float spread() const;

@@ -165,26 +165,30 @@ WalkEnd Walk::settle(const Graph &graph, const EndRule &rule)
 }
 
 /* Whether estimates err by more than the scores of arbitrary nodes differ. That happens if most of the query points in
- * a direction in which the nodes are alike. Among random vectors, the error is at most three quarters of that. */
+ * a direction in which the nodes are alike. Among random vectors, the error is at most three quarters of that.
+ * By inner product, the nearest nodes may be much longer than the sampled ones. Their scores then differ more too. */
 bool Walk::codes_are_blind(const Graph &graph)
 {
 	constexpr uint64_t kSample = 32;
 	constexpr double kMostErrorPerDeviation = 1.5;
 	const uint64_t highest = graph.state->highest.load(std::memory_order_acquire);
-	double count = 0, sum = 0, squares = 0;
+	double count = 0, sum = 0, squares = 0, norms = 0;
 	for (uint64_t i = 1; i <= kSample; i++) {
 		const auto record = static_cast<uint32_t>(highest * i / kSample);
-		const double offset = double{peek(graph, record)} - best_;
+		Reading reading;
+		const double offset = double{peek(graph, record, &reading)} - best_;
 		if (!std::isfinite(offset))
 			continue;
 		count++;
 		sum += offset;
 		squares += offset * offset;
+		norms += reading.head.norm_squared;
 	}
 	if (2 * count < kSample)
 		return false;
 	const double deviation = std::sqrt((squares - sum * sum / count) / (count - 1));
-	return code_error(recent_norm_, spread()) > kMostErrorPerDeviation * deviation;
+	const float norm = query_->by_product ? std::min(recent_norm_, static_cast<float>(norms / count)) : recent_norm_;
+	return code_error(norm, spread()) > kMostErrorPerDeviation * deviation;
 }
 
 /* A lean graph's caller measures by codes too, usually of four bits. Their error widens the scores' deviation, and so
@@ -199,17 +203,16 @@ bool Walk::measures_are_blind() const
 }
 
 /* The score of a record that is no part of the walk. It is not finite if there is no node. */
-float Walk::peek(const Graph &graph, uint32_t record)
+float Walk::peek(const Graph &graph, uint32_t record, Reading *reading)
 {
 	if (!is_record(graph, record))
 		return kFar;
-	Reading reading;
 	if (!graph.shape.lean)
-		return read(graph, record, record, &reading) && reading.head.state != NodeState::kFree ? reading.score : kFar;
+		return read(graph, record, record, reading) && reading->head.state != NodeState::kFree ? reading->score : kFar;
 	Head &shared = graph.head(record);
-	if (!read_record(shared, [&] { reading.head = shared; }) || reading.head.state == NodeState::kFree)
+	if (!read_record(shared, [&] { reading->head = shared; }) || reading->head.state == NodeState::kFree)
 		return kFar;
-	return measure_.peek(measure_.state, reading.head.node) / query_->to_distance - query_->shift;
+	return measure_.peek(measure_.state, reading->head.node) / query_->to_distance - query_->shift;
 }
 
 /* The next record is chosen before the current one is read, so that it is already on its way. */
