@@ -3,6 +3,7 @@
  */
 #include "hnsw/write/lost_nodes.h"
 
+#include "hnsw/pages/options.h"
 #include "hnsw/write/far_candidates.h"
 
 namespace vecext::hnsw {
@@ -50,7 +51,7 @@ LostNodes::LostNodes(EdgeWriter &writer, uint64 changes, uint64 seed) : writer_(
 	pg_prng_seed(&random_, seed);
 	wanted_ = (changes + pg_prng_uint32(&random_) % kChangesPerExamined) / kChangesPerExamined;
 	allowance = Min(allowance, kMostSaved) + changes * kMostPerChange;
-	if (graph.handle().metric() != Metric::kInnerProduct)
+	if (graph.handle().metric() != Metric::kInnerProduct || options_of(graph.index()).normalized)
 		wanted_ = Min(wanted_, kEnoughForGroups);
 	if (wanted_ > 0)
 		blocks_ = RelationGetNumberOfBlocks(graph.index());
