@@ -20,6 +20,8 @@ seeds+=" inverted:45 inverted:64 inverted:76 inverted:152 hnsw:126"
 seeds+=" hnsw:53 hnsw:260"
 # In 5003, the last rows of a new model stay pending. In 70073, late rows draw searches away from the topics.
 seeds+=" inverted:5003 hnsw:70073"
+# In 81015, VACUUM repairs short rows beside long ones, which win all searches.
+seeds+=" hnsw:81015"
 if in_long_run "fresh lives, with large tables, real embeddings and targets of recall"; then
 	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)
 	for seed in $(seq "${SEED:-1}" $((${SEED:-1} + $(scaled 2) - 1))); do seeds+=" hnsw:$seed inverted:$seed"; done
@@ -30,8 +32,8 @@ if in_long_run "fresh lives, with large tables, real embeddings and targets of r
 	seeds+=" inverted:31031 inverted:41075 hnsw:41059"
 	# In 31018, short rows surround long ones. In 41031, rows are merged while a curve is measured.
 	# In 41038 and 41056, the nearest nodes hide that a query is far. In 62006, deleted rows were the only ways
-	# between groups.
-	seeds+=" hnsw:31018 hnsw:41031 hnsw:41038 hnsw:41056 hnsw:62006"
+	# between groups. In 61017, long rows make the copy's codes seem too coarse.
+	seeds+=" hnsw:31018 hnsw:41031 hnsw:41038 hnsw:41056 hnsw:62006 hnsw:61017"
 	require_embeddings
 fi
 read -ra lives <<<"${LIVES:-$seeds}"

@@ -47,6 +47,8 @@ bool EdgeWriter::add_edge(const FoundNode &from, uint32 to)
 {
 	if (chain_behind(from, to))
 		return true;
+	if (search_.is_much_longer(from) && !is_half_empty(from.id))
+		return false;
 	const ProjectedValue projected = search_.project(from);
 	bool present = false, taken = false;
 	if (is_full(from.id, to, &present) && choose_anew(from, projected, to, &taken))
@@ -230,6 +232,14 @@ void EdgeWriter::set_edge(const NodeRecord &record, uint32 slot, const FoundNode
 }
 
 /* ---- full lists ---- */
+
+/* The measure is a list of level 0, on every level. */
+bool EdgeWriter::is_half_empty(uint32 id)
+{
+	uint32 ids[LayerSearch::kMaxSlots];
+	const uint32 used = search_.copy_ids(id, ids);
+	return used - std::count(ids, ids + used, kNoNode) < handle_->format.slots[0] / 2;
+}
 
 bool EdgeWriter::is_full(uint32 id, uint32 to, bool *present)
 {

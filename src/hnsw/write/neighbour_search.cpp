@@ -266,6 +266,13 @@ bool NeighbourSearch::has_same_value(const FoundNode &node)
 	return same;
 }
 
+bool NeighbourSearch::is_much_longer(const FoundNode &node) const
+{
+	constexpr float kTimes = 4;
+	const float inverse_length = comparable(distance(), node.value);
+	return inverse_length > 0 && kTimes * inverse_length < comparable(distance(), value());
+}
+
 uint32 NeighbourSearch::load_neighbours(uint32 id, FoundNode **found)
 {
 	uint32 ids[LayerSearch::kMaxSlots];

@@ -97,6 +97,8 @@ public:
 	/* Whether a node has the point's value. Where only the table has exact values, an equal code
 	 * is enough: rows are measured one by one in the end. */
 	bool has_same_value(const FoundNode &node);
+	/* Than the point, by inner product. Always false with another metric, and beside a zero vector. */
+	bool is_much_longer(const FoundNode &node) const;
 
 	/* From now on deleted nodes count like others. There are some after a VACUUM that did not
 	 * come to its end, and searches go through them; the next one replaces edges to them. Not
