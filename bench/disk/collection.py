@@ -1,7 +1,6 @@
-"""A collection of vecextd for `bench/run disk-SET`. The node has its default settings, and is searched through REST."""
+"""A collection of vecextd for `bench/run disk-SET`. It is searched through REST."""
 
 import http.client
-import shutil
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, closing, contextmanager
@@ -31,8 +30,9 @@ def nearest_ids(connection: http.client.HTTPConnection, body: bytes) -> list[int
 
 
 class Collection:
-    def __init__(self, place: Path, queries: Matrix) -> None:
-        self.place, self.queries = place.absolute(), queries
+    def __init__(self, place: Path, queries: Matrix, shared_buffers_mb: int = 0) -> None:
+        """The node's other settings have their defaults."""
+        self.place, self.queries, self.shared_buffers_mb = place.absolute(), queries, shared_buffers_mb
         self.node: Peer = None
 
     def files(self) -> Path:
@@ -41,7 +41,9 @@ class Collection:
     @contextmanager
     def running(self, prefix: Sequence[str] = ()) -> Iterator[None]:
         with Cluster({name: None for name in SMALL_NODE if name.startswith("postgres.")}) as cluster:
-            self.node = cluster.single({"storage.storage_path": self.place})
+            self.node = cluster.single(
+                {"storage.storage_path": self.place, "postgres.shared_buffers_mb": self.shared_buffers_mb}
+            )
             self.node.storage, self.node.launcher = self.place, prefix
             self.node.start()
             try:
@@ -49,27 +51,22 @@ class Collection:
             finally:
                 self.node.stop()
 
-    def create(self, base: Matrix, has_graph: bool) -> None:
-        """With the settings of qdrant_shard.py. Without a graph, `hnsw_config` is on disk too, which gives lists."""
-        shutil.rmtree(self.place, ignore_errors=True)
-        with self.running():
-            self.node.put(
-                PATH,
-                {
-                    "vectors": {"size": base.shape[1], "distance": "Cosine", "on_disk": True},
-                    "quantization_config": {"turbo": {"bits": "bits4", "always_ram": True}},
-                    "hnsw_config": {"on_disk": not has_graph},
-                    "optimizers_config": {"indexing_threshold": 0},
-                },
-            )
-            for first in range(0, len(base), BATCH):
-                vectors = base[first : first + BATCH]
-                batch = {"ids": list(range(first, first + len(vectors))), "vectors": vectors}
-                self.node.put(f"{PATH}/points?wait=true", as_json({"batch": batch}))
-            self.node.patch(PATH, {"optimizers_config": {"indexing_threshold": 1}})
-            while self.node.get(PATH)["status"] != "green":
-                time.sleep(1)
-            self.node.psql("VACUUM ANALYZE")
+    def load(self, base: Matrix) -> None:
+        """With the settings of qdrant_shard.py. They give a graph, until that outgrows the memory."""
+        self.node.put(
+            PATH,
+            {
+                "vectors": {"size": base.shape[1], "distance": "Cosine", "on_disk": True},
+                "quantization_config": {"turbo": {"bits": "bits4", "always_ram": True}},
+            },
+        )
+        for first in range(0, len(base), BATCH):
+            vectors = base[first : first + BATCH]
+            batch = {"ids": list(range(first, first + len(vectors))), "vectors": vectors}
+            self.node.put(f"{PATH}/points?wait=true", as_json({"batch": batch}))
+        while self.node.get(PATH)["status"] != "green":
+            time.sleep(1)
+        self.node.psql("VACUUM ANALYZE")
 
     def search(self, effort: Effort, queries: range, clients: int) -> Searches:
         settings = {"limit": LIMIT, "params": {"hnsw_ef": effort.ef}}

@@ -7,6 +7,7 @@ No query is timed twice, because its pages might still be cached.
 import argparse
 import os
 import shutil
+import subprocess
 import time
 from bisect import bisect_left
 from collections.abc import Iterator
@@ -25,6 +26,7 @@ from servers import Effort, Postgres, Qdrant
 from bench.report.records import record, say
 
 VECEXT, PGVECTOR, QDRANT = "vecext", "pgvector", "Qdrant"
+VECEXTD, TUNED = "vecextd", "vecextd, more buffers"
 RECALL, KNOWN_QUERIES, MOST_IN_TURN, TURN_SECONDS = 0.95, 1000, 1000, 4
 EFS = sorted({round(10 * 1.08**step) for step in range(60)})
 OVERSAMPLINGS = (1, 1.5, 2, 3)
@@ -67,6 +69,16 @@ def build_qdrant(shard: Qdrant, base: Matrix) -> None:
     shutil.rmtree(shard.place, ignore_errors=True)
     batches = (base[first : first + 1000].tolist() for first in range(0, len(base), 1000))
     qdrant_shard.create(shard.place, batches, base.shape[1])
+
+
+def build_collections(collection: Collection, copy: Collection, base: Matrix, limit: int) -> None:
+    for place in (collection.place, copy.place):
+        shutil.rmtree(place, ignore_errors=True)
+    with closing(MemoryGroup("load", limit)) as group, collection.running(group.prefix()):
+        start = time.perf_counter()
+        collection.load(base)
+        record(VECEXTD, "load within the limit", time.perf_counter() - start, "s")
+    subprocess.run(["cp", "-a", collection.place, copy.place], check=True)  # with the files' owner
 
 
 def least_efforts(system: System, truth: Ids) -> dict[Effort, float]:
@@ -191,12 +203,11 @@ def main() -> None:
     if options.reuse_peer != "yes" or not qdrant.place.exists():
         say("building Qdrant's shard without a limit")
         build_qdrant(qdrant, base)
-    for index in ("lists", "graph"):
-        collection = Collection(options.base.with_suffix(f".vecextd-{index}"), queries)
-        systems[f"vecextd, {index}"] = collection
-        if options.reuse_peer != "yes" or not collection.place.exists():
-            say(f"building a collection's {index} without a limit")
-            collection.create(base, has_graph=index == "graph")
+    collection = systems[VECEXTD] = Collection(options.base.with_suffix(".vecextd"), queries)
+    tuned = systems[TUNED] = Collection(options.base.with_suffix(".vecextd-tuned"), queries, limit * 7 // 10 // MB)
+    if options.reuse_peer != "yes" or not tuned.place.exists():
+        say("loading a collection within the limit")
+        build_collections(collection, tuned, base, limit)
     if options.pgvector:
         pgvector = systems[PGVECTOR] = Postgres(options.base.with_suffix(".pgvector"), options.pgvector, queries)
         if options.reuse_peer != "yes" or not pgvector.place.exists():
