@@ -104,6 +104,18 @@ SELECT keeps_recall('long rows that lie apart', $$SELECT row_number() OVER (), l
 	UNION ALL SELECT v + noise(0.5), 1 FROM theme, generate_series(1, 25) WHERE t > 0) s (v, length)$$,
 	'SELECT v FROM theme WHERE t > 0', 'ip', 1, 0.97);
 
+-- By inner product and without codes, many short rows can be reached only from long ones.
+DO 'BEGIN PERFORM setseed(0.1); END';
+CREATE TABLE uneven AS SELECT id, id % 20 = 0 AS is_long, subvector(noise(CASE id % 20 WHEN 0 THEN 10 ELSE 1 END), 1, 23)::vector(23) AS v
+FROM generate_series(1, 9000) id;
+CREATE INDEX ON uneven USING hnsw (v vector_ip_ops);
+DELETE FROM uneven WHERE NOT is_long AND id % 10 >= 5;
+VACUUM (ANALYZE) uneven;
+SELECT cmp_ok(avg((SELECT count(*) FROM (
+	(SELECT id FROM uneven WHERE NOT is_long ORDER BY v <#> q LIMIT 10) INTERSECT
+	(SELECT id FROM uneven WHERE NOT is_long ORDER BY (v <#> q) + 0 * id LIMIT 10)) s)) / 10, '>=', 0.96, 'short rows under a filter, after VACUUM')
+FROM (SELECT subvector(noise(1), 1, 23) FROM generate_series(1, 100)) s (q);
+
 -- The buffers that all searches for the vectors of a query read. Without an ef, they have the default effort.
 CREATE FUNCTION buffers(queries text, ef int, use_copy bool) RETURNS bigint LANGUAGE plpgsql SET hnsw.ef_search = 40 SET hnsw.use_copy = on AS $$
 DECLARE

@@ -47,7 +47,8 @@ bool EdgeWriter::add_edge(const FoundNode &from, uint32 to)
 {
 	if (chain_behind(from, to))
 		return true;
-	if (search_.is_much_longer(from) && !is_half_empty(from.id))
+	/* Without codes, a build makes such edges too, and they are the only ways to many short vectors. */
+	if ((handle_->coded() || handle_->compact()) && search_.is_much_longer(from) && !is_half_empty(from.id))
 		return false;
 	const ProjectedValue projected = search_.project(from);
 	bool present = false, taken = false;
@@ -233,7 +234,6 @@ void EdgeWriter::set_edge(const NodeRecord &record, uint32 slot, const FoundNode
 
 /* ---- full lists ---- */
 
-/* The measure is a list of level 0, on every level. */
 bool EdgeWriter::is_half_empty(uint32 id)
 {
 	uint32 ids[LayerSearch::kMaxSlots];

@@ -30,9 +30,10 @@ public:
 	bool add_edges_to(uint32 id, const FoundNode *neighbours, uint32 count);
 
 	/* An edge from a neighbour to the point, if the neighbour's list has room for it
-	 * or is better with it. True when it is there. A much longer vector takes it only into
-	 * the first half of its list (short_nodes.h). */
+	 * or is better with it. True when it is there. In an index with codes, a much longer
+	 * vector takes it only if its list is half empty (short_nodes.h). */
 	bool add_edge(const FoundNode &from, uint32 to);
+	bool is_half_empty(uint32 id); /* by the slots of level 0, on every level */
 
 	/* For a point that none of its neighbours took, as happens around a hub: the
 	 * nearest node with a free slot leads to it, whatever the heuristic says. To take
@@ -69,7 +70,6 @@ private:
 	bool is_led_back_to(uint32 id, uint32 beside, Ways ways = Ways::kAny);
 	bool lead_back_to(uint32 id, uint32 beside);
 
-	bool is_half_empty(uint32 id);
 	bool is_full(uint32 id, uint32 to, bool *present);
 	bool choose_anew(const FoundNode &from, const ProjectedValue &projected, uint32 to, bool *taken);
 	uint32 load_list(const FoundNode &from, uint32 to, FoundNode **list);

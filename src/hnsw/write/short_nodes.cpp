@@ -67,7 +67,7 @@ bool link_among_short_nodes(EdgeWriter &writer, uint32 id, std::span<const Found
 		return false;
 	/* A search needs some ways to the short nodes, for when the long ones are dead or fail its filter. */
 	for (const FoundNode &node : chosen)
-		if (is_long(node) && writer.add_edge(node, id))
+		if (is_long(node) && writer.is_half_empty(node.id) && writer.add_edge(node, id))
 			break;
 	return true;
 }
