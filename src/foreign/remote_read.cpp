@@ -18,6 +18,7 @@ extern "C" {
 #include "foreign/shard_keys.h"
 #include "hnsw/pages/options.h"
 #include "inverted/pages/options.h"
+#include "pages/recall.h"
 #include "pg/arena.h"
 
 namespace vecext::foreign {
@@ -58,7 +59,7 @@ void put_search_settings(const Message &out)
 	const auto rescore = static_cast<hnsw::Rescore>(hnsw::hnsw_rescore);
 	out.number(rescore == hnsw::Rescore::kAuto ? 0 : rescore == hnsw::Rescore::kOn ? 1 : 2);
 	out.number(std::bit_cast<uint64_t>(hnsw::hnsw_oversampling));
-	out.number(hnsw::hnsw_exact_search);
+	out.number(pages::exact_search);
 }
 
 void put_additions(const Message &out, const TreeNeeds &needs, rows::Read kind, std::string_view lists)

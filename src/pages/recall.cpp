@@ -26,6 +26,8 @@ extern "C" {
 
 namespace vecext::pages {
 
+bool exact_search = false;
+
 namespace {
 
 constexpr int kRecallStrategy = 1; /* the distance, in both access methods */

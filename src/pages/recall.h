@@ -18,6 +18,9 @@ extern "C" {
 
 namespace vecext::pages {
 
+/* The setting hnsw.exact_search. It holds for lists of dense vectors too, because vecextd may replace a graph by them. */
+extern bool exact_search;
+
 struct NearRow {
 	double distance;
 	uint64 key;       /* pg::row_at() */

@@ -176,6 +176,9 @@ SET inverted.target_recall = 1;
 SELECT is(scan_of(filled('SELECT id FROM item ORDER BY v <=> %1$L LIMIT 10'))->>'Strategy', 'exact over table', 'a target of 1 is exact');
 SELECT is(inverted_recall('lists', 3, 100), 1::float8, 'also in a plain index scan');
 RESET inverted.target_recall;
+SET hnsw.exact_search = on;
+SELECT is(scan_of(filled('SELECT id FROM item ORDER BY v <=> %1$L LIMIT 10'))->>'Strategy', 'exact over table', 'so is hnsw.exact_search');
+RESET hnsw.exact_search;
 ALTER INDEX lists RESET (target_recall);
 
 -- The first search meets the dead rows, and the second skips them.

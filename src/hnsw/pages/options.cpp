@@ -20,6 +20,7 @@ extern "C" {
 #include "hnsw/pages/opclass.h"
 #include "hnsw/pages/pgvector_settings.h"
 #include "pages/page_change.h"
+#include "pages/recall.h"
 #include "pg/settings.h"
 
 namespace vecext::hnsw {
@@ -30,7 +31,6 @@ int hnsw_max_scan_tuples = kDefaultMaxScanTuples;
 double hnsw_scan_mem_multiplier = 1;
 int hnsw_rescore = static_cast<int>(Rescore::kAuto);
 double hnsw_oversampling = 1;
-bool hnsw_exact_search = false;
 double hnsw_target_recall = 0;
 bool hnsw_use_copy = true;
 bool hnsw_debug_build_copy = false;
@@ -225,7 +225,7 @@ void define_hnsw_settings()
 					   "Sets how many candidates found by codes are measured exactly for each row returned", nullptr,
 					   &hnsw_oversampling, 1, 1, 100, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	pg::define_setting(DefineCustomBoolVariable, "hnsw.exact_search",
-					   "Makes searches of an index find the true nearest rows", nullptr, &hnsw_exact_search, false,
+					   "Makes searches of an index find the true nearest rows", nullptr, &pages::exact_search, false,
 					   PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
 	pg::define_setting(DefineCustomBoolVariable, "hnsw.use_copy", "Lets searches use the packed copy of an index",
 					   nullptr, &hnsw_use_copy, true, PGC_USERSET, GUC_EXPLAIN, nullptr, nullptr, nullptr);
@@ -499,7 +499,7 @@ RecallTarget recall_target(Relation index)
 bool searches_exactly(Relation index)
 {
 	const HnswOptions *options = set_options(index);
-	return hnsw_exact_search || (options != nullptr && options->exact_search) || recall_target(index).recall == 1;
+	return pages::exact_search || (options != nullptr && options->exact_search) || recall_target(index).recall == 1;
 }
 
 ScanWants scan_wants(Relation index)

@@ -63,9 +63,6 @@ enum class Rescore : int { kAuto, kOn, kOff };
 extern int hnsw_rescore; /* Rescore */
 extern double hnsw_oversampling;
 
-/* hnsw.exact_search. */
-extern bool hnsw_exact_search;
-
 /* hnsw.target_recall; 0: not set. */
 extern double hnsw_target_recall;
 

@@ -42,6 +42,7 @@ VECEXT_FUNCTION(inverted_recall)
 						errdetail("Its searches are exact, and its rows cannot serve as queries.")));
 	if (!PG_ARGISNULL(3) && inverted::is_dense(inverted::opclass_traits(inspected.index).kind)) {
 		pages::check_recall_argument("candidates", PG_GETARG_INT32(3));
+		pages::set_for_call("hnsw.exact_search", "off");
 		pages::set_for_call("inverted.effort", "1");
 		/* The target wins over the index's option, but 0 would turn it off. */
 		pages::set_for_call("inverted.target_recall", psprintf("%f", Max(1 - 1.0 / PG_GETARG_INT32(3), 0.01)));

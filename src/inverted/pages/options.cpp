@@ -18,6 +18,7 @@ extern "C" {
 #include "inverted/pages/language.h"
 #include "pages/opclass_guard.h"
 #include "pages/placement.h"
+#include "pages/recall.h"
 #include "pg/settings.h"
 
 namespace vecext::inverted {
@@ -207,6 +208,8 @@ double search_effort(Relation index)
 	const auto *options = reinterpret_cast<const InvertedOptions *>(index->rd_options);
 	const double target =
 		inverted_target_recall > 0 || options == nullptr ? inverted_target_recall : options->target_recall;
+	if (pages::exact_search)
+		return HUGE_VAL;
 	if (target == 0)
 		return inverted_effort;
 	const double asked = pg::is_set_explicitly("inverted.effort") ? inverted_effort : 0;
