@@ -6,26 +6,27 @@
  */
 #pragma once
 
-#include "collection/catalog/stored_collection.h"
-#include "postgres/pool.h"
+#include "collection/state.h"
 
 namespace vecext::collection {
 
 /* The graph of a vector that lists could serve too. */
 struct DiskGraph {
 	std::string collection, vector;
-	uint64_t bytes = 0;    /* an estimate, as if each point had the vector */
-	bool is_built = false; /* a bulk load may put that off, as with m = 0 */
+	uint64_t bytes = 0;               /* an estimate, as if each point had the vector */
+	std::vector<std::string> indexes; /* with their schema; none while a bulk load puts them off, as with m = 0 */
 
 	bool operator==(const DiskGraph &) const = default;
 };
 
 using DiskGraphs = std::vector<DiskGraph>;
 
-/* With so many points on this node. */
-DiskGraphs disk_graphs(const StoredCollection &stored, uint64_t points);
+DiskGraphs disk_graphs(const State &state);
+/* Those that new tables with so many points would need. */
+DiskGraphs planned_disk_graphs(const StoredCollection &definition, uint64_t points);
 
-/* Asks PostgreSQL for the size of its cache, unless there is no graph. The smallest graphs get the room. */
+/* Asks PostgreSQL for the size of its cache, unless there is no graph. Before it names a graph, it also asks for the
+ * sizes of the indexes. The smallest graphs get the room. */
 DiskGraphs graphs_without_room(postgres::Pool &pool, DiskGraphs graphs);
 
 } /* namespace vecext::collection */

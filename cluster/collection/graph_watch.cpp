@@ -19,10 +19,8 @@ void GraphWatch::look()
 	constexpr std::chrono::seconds kTimeout{2}, kPauseAfterFailure{30};
 	DiskGraphs graphs;
 	for (const std::string &name : toc_.names())
-		if (const std::shared_ptr<Collection> collection = toc_.find(name)) {
-			const StatePtr now = collection->state();
-			std::ranges::move(disk_graphs(now->stored, now->local_points()), std::back_inserter(graphs));
-		}
+		if (const std::shared_ptr<Collection> collection = toc_.find(name))
+			std::ranges::move(disk_graphs(*collection->state()), std::back_inserter(graphs));
 	if (graphs == fitting_)
 		return;
 	const DiskGraphs too_large = graphs_without_room(toc_.pool(), graphs);

@@ -177,10 +177,10 @@ std::vector<std::string> vectors_for_lists(const Context &context, const ShardsC
 										   const StoredCollection &definition, Task &task)
 {
 	std::vector<std::string> vectors;
-	if (collection::disk_graphs(definition, 1).empty()) /* counting reads all ids */
+	if (collection::planned_disk_graphs(definition, 1).empty()) /* counting reads all ids */
 		return vectors;
-	const uint64_t points = points_of(plan_loads(shards, definition, task));
-	for (const auto &graph : collection::graphs_without_room(*context.pool, collection::disk_graphs(definition, points)))
+	const auto graphs = collection::planned_disk_graphs(definition, points_of(plan_loads(shards, definition, task)));
+	for (const collection::DiskGraph &graph : collection::graphs_without_room(*context.pool, graphs))
 		vectors.push_back(graph.vector);
 	return vectors;
 }
@@ -217,6 +217,36 @@ std::unique_ptr<StagedShards> load_shards(const Context &context, const ShardsCo
 	loader.copy_all(loads, *staged);
 	loader.complete_all(shards, *staged);
 	return staged;
+}
+
+std::unique_ptr<StagedShards> load_new_rows(const Context &context, const ShardsContents &shards,
+											const StoredCollection &definition, Task &task)
+{
+	for (const std::string &vector : vectors_for_lists(context, shards, definition, task)) {
+		const collection::EditCollection change{definition.name, collection::ChooseLists{vector}};
+		if (context.cluster)
+			context.cluster->apply(change);
+		else
+			context.toc->apply(change);
+	}
+	const auto now = context.toc->get(definition.name)->metadata();
+	return load_shards(context, shards, collection::with_lists_of(definition, *now), task);
+}
+
+void retry_with_lists(const Context &context, const std::string &name, StagedShards &staged, Task &task,
+					  const std::function<void()> &exchange)
+{
+	for (;;) {
+		try {
+			return exchange();
+		} catch (const model::Error &error) {
+			const std::shared_ptr<collection::Collection> now = context.toc->find(name);
+			if (error.kind() != model::ErrorKind::kBadRequest || !now ||
+				!staged.follow_lists(*context.pool->connect_for_long_work(kApplicationName, task.stop().get()),
+									 *now->metadata()))
+				throw;
+		}
+	}
 }
 
 void retry_while_locked(const Task &task, const std::function<void()> &exchange)

@@ -33,6 +33,14 @@ void require_room_for_tables(const Context &context, uint64_t bytes, const std::
 std::unique_ptr<collection::StagedShards> load_shards(const Context &context, const ShardsContents &shards,
 													  const collection::StoredCollection &definition, Task &task);
 
+/* load_shards() for an existing collection. Before it, vectors_for_lists() get their lists. */
+std::unique_ptr<collection::StagedShards> load_new_rows(const Context &context, const ShardsContents &shards,
+														const collection::StoredCollection &definition, Task &task);
+
+/* Calls `exchange` again if the collection has got lists during the recovery. The restored points can cause that. */
+void retry_with_lists(const Context &context, const std::string &name, collection::StagedShards &staged, Task &task,
+					  const std::function<void()> &exchange);
+
 /* Calls `exchange` until it gets its locks. A long transaction, such as pg_dump's, must not cost hours
  * of loading, so this gives up only when the task is stopped. */
 void retry_while_locked(const Task &task, const std::function<void()> &exchange);

@@ -235,14 +235,14 @@ public:
 	 * Returns the collection as it was before those. */
 	MetadataPtr replace(const ShardsContents &shards)
 	{
-		const std::unique_ptr<collection::StagedShards> staged = load_shards(context_, shards, definition_, task_);
+		const std::unique_ptr<collection::StagedShards> staged = load_new_rows(context_, shards, definition_, task_);
 		for (const auto &shard : shards) {
 			task_.begin_step(fmt::format("taking the lead of shard {}", shard.first));
 			lead(shard.first);
 		}
 		MetadataPtr before = current();
 		for (const auto &shard : shards)
-			exchange(*staged, shard.first);
+			retry_with_lists(context_, name_, *staged, task_, [&] { exchange(*staged, shard.first); });
 		return before;
 	}
 

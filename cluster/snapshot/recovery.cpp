@@ -38,11 +38,13 @@ StoredCollection definition_of(const Context &context, const Collection &collect
 									  context.toc->peer_id());
 }
 
-void exchange_shards(const Context &context, Collection &collection, const collection::StagedShards &staged,
+void exchange_shards(const Context &context, Collection &collection, collection::StagedShards &staged,
 					 const Amendment &amendment, Task &task)
 {
 	task.begin_step("exchanging the shards");
-	retry_while_locked(task, [&] { collection.replace_shards(staged, amendment, context.toc->rules()); });
+	retry_with_lists(context, collection.name(), staged, task, [&] {
+		retry_while_locked(task, [&] { collection.replace_shards(staged, amendment, context.toc->rules()); });
+	});
 }
 
 void recover_existing(const Context &context, const CollectionContents &contents, Collection &collection, Task &task)
@@ -54,7 +56,7 @@ void recover_existing(const Context &context, const CollectionContents &contents
 		amendment.ring = contents.ring;
 	const StoredCollection definition = definition_of(context, collection, amendment);
 	check_collection_segments(contents, definition);
-	exchange_shards(context, collection, *load_shards(context, contents.shards, definition, task), amendment, task);
+	exchange_shards(context, collection, *load_new_rows(context, contents.shards, definition, task), amendment, task);
 }
 
 /* A collection that is made from a snapshot, checked but not yet loaded. */
@@ -173,7 +175,7 @@ void recover_shard(const Context &context, const Entry &archive, const std::stri
 	shards.emplace(shard, shard_contents(Folder::of_archive(archive)));
 	const StoredCollection definition = definition_of(context, *collection, {});
 	check_shard_segments(shards, definition);
-	exchange_shards(context, *collection, *load_shards(context, shards, definition, task), {}, task);
+	exchange_shards(context, *collection, *load_new_rows(context, shards, definition, task), {}, task);
 }
 
 void recover_at_start(const Context &context, const config::StartupSnapshots &wanted, Task &task)

@@ -11,6 +11,7 @@
 #include "postgres/lock_holders.h"
 #include "postgres/sql_error.h"
 #include "postgres/transaction.h"
+#include "shard/sql/vector_sql.h"
 
 namespace vecext::collection {
 
@@ -43,6 +44,21 @@ model::CollectionMetadata amended(model::CollectionMetadata collection, const Am
 		apply_edit(ChooseLists{vector}, rules, &collection);
 	collection.ring = amendment.ring.value_or(collection.ring);
 	return collection;
+}
+
+StoredCollection with_lists_of(StoredCollection definition, const model::CollectionMetadata &now)
+{
+	for (StoredVector &vector : definition.vectors) {
+		const auto own = definition.config.vectors.find(vector.name);
+		const auto other = now.config.vectors.find(vector.name);
+		if (own == definition.config.vectors.end() || other == now.config.vectors.end() || !other->second.has_lists ||
+			!shard::allows_lists(own->second, vector_column(definition.config, vector).hnsw))
+			continue;
+		own->second.has_lists = true;
+		if (!vector.index.empty())
+			vector.index = shard::index_sql(vector_column(definition.config, vector), {}).value_or(vector.index);
+	}
+	return definition;
 }
 
 StagedShards::StagedShards(std::shared_ptr<postgres::Pool> pool, StoredCollection definition,
@@ -112,6 +128,23 @@ void StagedShards::finish(postgres::Connection &connection, model::ShardId shard
 		connection.command(fmt::format("ANALYZE {0}; SELECT count(*) FROM {0}", table(shard)));
 	tables_.at(shard).points = std::stoull(count.text(0, 0));
 	tables_.at(shard).operation = operation;
+}
+
+bool StagedShards::follow_lists(postgres::Connection &connection, const model::CollectionMetadata &now)
+{
+	StoredCollection next = with_lists_of(definition_, now), changed = next;
+	std::erase_if(changed.vectors, [&](const StoredVector &vector) {
+		return find_column(definition_, vector.column)->index == vector.index;
+	});
+	for (const auto &[shard, staged] : tables_) {
+		if (connection.command("SELECT to_regclass('" + table(shard) + "')").is_null(0, 0))
+			continue;
+		for (const StoredVector &vector : changed.vectors)
+			connection.command("DROP INDEX " + vector_index_name(table(shard), vector));
+		connection.command(vector_indexes_script(changed, staged.name));
+	}
+	definition_ = std::move(next);
+	return !changed.vectors.empty();
 }
 
 bool StagedShards::fit(const StoredCollection &wanted) const

@@ -22,6 +22,9 @@ struct Amendment {
 model::CollectionMetadata amended(model::CollectionMetadata collection, const Amendment &amendment,
 								  const ChangeRules &rules);
 
+/* `definition` with lists for the vectors that have them in `now`. */
+StoredCollection with_lists_of(StoredCollection definition, const model::CollectionMetadata &now);
+
 class StagedShards {
 public:
 	/* Creates a table without indexes for each shard. `definition` has the columns and indexes. */
@@ -41,6 +44,9 @@ public:
 	void index_vectors(postgres::Connection &connection, model::ShardId shard) const;
 	void finish(postgres::Connection &connection, model::ShardId shard, uint64_t operation);
 
+	/* Gives the tables that are still staged the lists that their collection has got meanwhile. False if it has none. */
+	bool follow_lists(postgres::Connection &connection, const model::CollectionMetadata &now);
+
 	/* Whether the tables have the columns and indexes that this collection wants. */
 	bool fit(const StoredCollection &wanted) const;
 
@@ -49,7 +55,7 @@ public:
 
 private:
 	const std::shared_ptr<postgres::Pool> pool_;
-	const StoredCollection definition_;
+	StoredCollection definition_;
 	StagedTables tables_;
 };
 

@@ -12,7 +12,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "snapshots"))
 from external_postgres import Server
 from peers import wait_for_agreement, wait_until
 from tap import same
-from transfers import restore, snapshot_of
+from transfers import FORM, FORM_END, FORM_HEAD, download, restore, snapshot_of
 
 SETTINGS = {"postgres.shared_buffers_mb": 64}
 POINTS, DIMENSIONS = 3000, 128
@@ -150,6 +150,8 @@ def test_a_graph_that_outgrows_the_memory_gives_way_to_lists(cluster):
     await_lists(node, "large")
     same([method(node, name) for name in ("kept", "small")], ["hnsw", "hnsw"])
     same(node.get("/collections/large")["config"], before)
+    search = f"SELECT id FROM qdrant.large ORDER BY vector <-> '{VECTORS[7]}' LIMIT 10"
+    assert "Strategy: exact" in node.psql(f"SET hnsw.exact_search = on; EXPLAIN ANALYZE {search}")
 
     node.delete("/collections/small")
     node.patch("/collections/large", {"hnsw_config": {"on_disk": False}, "vectors": {"": ON_DISK}})
@@ -169,6 +171,33 @@ def test_a_bulk_load_and_a_recovery_build_no_graph_that_is_too_large(cluster):
     restore(node, "copied", snapshot_of(node, "loaded"))
     same(method(node, "copied"), "inverted")
     assert "USING inverted" in node.log() and "USING hnsw" not in node.log()
+
+
+def test_a_vector_that_no_point_has_takes_no_room(cluster):
+    node = cluster.single(LITTLE_CACHE, name="named").start()
+    node.put("/collections/named", WITH_GRAPH | {"vectors": {name: CONFIG["vectors"] for name in ("", "rare")}})
+    add_points(node, "named", 0)
+    node.put("/collections/large", WITH_GRAPH)
+    add_points(node, "large", 0, 2 * POINTS)
+    await_lists(node, "large")
+    same(node.psql("SELECT count(*) FROM pg_indexes WHERE indexdef LIKE '%USING hnsw%'"), "2")
+
+
+def test_a_backup_is_restored_although_its_points_bring_lists(cluster):
+    first = cluster.peer(LITTLE_CACHE).start()
+    second = cluster.peer(LITTLE_CACHE, first).start()
+    wait_for_agreement([first, second])
+    first.put("/collections/saved?timeout=60", WITH_GRAPH | {"shard_number": 12, "replication_factor": 2})
+    add_points(first, "saved", 0, 4 * POINTS)
+    await_lists(first, "saved")
+    backup = download(first, "/snapshots/" + first.post("/cluster/snapshots")["name"])
+    first.delete("/collections/saved")
+    answer = first.request("POST", "/cluster/snapshots/upload", FORM_HEAD + backup + FORM_END, FORM)
+    same(answer.status, 200, answer.body)
+    same(first.post("/collections/saved/points/count", {"exact": True})["count"], 4 * POINTS)
+    graphs = "SELECT count(*) FROM pg_indexes WHERE indexdef LIKE '%USING hnsw%'"
+    for peer in (first, second):
+        wait_until(lambda peer=peer: peer.psql(graphs) == "0", "lists on all shards")
 
 
 def test_all_replicas_get_lists_when_one_peer_needs_them(cluster):

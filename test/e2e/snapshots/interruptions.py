@@ -150,6 +150,26 @@ def test_a_change_of_indexes_meanwhile_fails_the_recovery(node):
     require_no_leftovers(node)
 
 
+def test_a_recovery_follows_a_change_to_lists(node):
+    """A node makes that change by itself when a graph outgrows its memory."""
+    node.put("/collections/listed", {"vectors": {"size": 32, "distance": "Euclid", "on_disk": True}, "shard_number": 2})
+    vectors = [[(i * j) % 17 for j in range(32)] for i in range(200)]
+    node.put("/collections/listed/points?wait=true", {"batch": {"ids": list(range(200)), "vectors": vectors}})
+    data, earlier = snapshot_of(node, "listed"), all_points(node, "listed")
+    node.post("/collections/listed/points/delete?wait=true", {"points": [1, 2, 3]})
+    with ThreadPoolExecutor() as pool:
+        pause_at(node, "staged.* hnsw")
+        recovery = pool.submit(upload, node, "listed", data)
+        wait_for(node, "PgSleep")
+        node.patch("/collections/listed", {"hnsw_config": {"on_disk": True}})
+        end_pause(node)
+        same(recovery.result().status, 200)
+    same_points(all_points(node, "listed"), earlier)
+    wait_until(lambda: node.get("/collections/listed")["status"] == "green", "the end of all builds")
+    same(str(node.get("/collections/listed/inspect/indexes")).count("USING inverted"), 2)
+    require_no_leftovers(node)
+
+
 def test_the_exchange_outwaits_a_long_transaction(node):
     data, earlier, present = make_two_states(node, "held")
     with ThreadPoolExecutor() as pool:
