@@ -18,14 +18,22 @@ void GraphWatch::look()
 {
 	constexpr std::chrono::seconds kTimeout{2}, kPauseAfterFailure{30};
 	DiskGraphs graphs;
-	for (const std::string &name : toc_.names())
-		if (const std::shared_ptr<Collection> collection = toc_.find(name))
-			std::ranges::move(disk_graphs(*collection->state()), std::back_inserter(graphs));
-	if (graphs == fitting_)
+	uint64_t operations = 0;
+	for (const std::string &name : toc_.names()) {
+		const std::shared_ptr<Collection> collection = toc_.find(name);
+		const StatePtr now = collection ? collection->state() : nullptr;
+		for (DiskGraph &graph : now ? disk_graphs(*now) : DiskGraphs()) {
+			graphs.push_back(std::move(graph));
+			for (const auto &table : now->shards.local())
+				operations += table->operations();
+		}
+	}
+	if (graphs == fitting_ && operations == operations_)
 		return;
 	const DiskGraphs too_large = graphs_without_room(toc_.pool(), graphs);
 	if (too_large.empty()) {
 		fitting_ = std::move(graphs);
+		operations_ = operations;
 		return;
 	}
 	const DiskGraph &largest = too_large.back();

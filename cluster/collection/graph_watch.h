@@ -2,7 +2,7 @@
  * graph_watch.h: gives lists to the vectors on disk whose graphs outgrow this node's memory (graph_room.h).
  *
  * That is a change of metadata, so all replicas follow it. Nothing takes it back but a client's request.
- * The watch asks PostgreSQL nothing while the numbers of points and the settings of the collections stay the same.
+ * The watch asks PostgreSQL nothing while those collections get no update and no change.
  */
 #pragma once
 
@@ -26,7 +26,9 @@ private:
 
 	const TableOfContent &toc_;
 	const Apply apply_;
-	DiskGraphs fitting_; /* as of the last look that found room for all */
+	/* As of the last look that found room for all. The operations are those of the graphs' local shards. */
+	DiskGraphs fitting_;
+	uint64_t operations_ = 0;
 	scheduling::PeriodicTask task_;
 };
 

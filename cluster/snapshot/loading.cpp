@@ -180,8 +180,11 @@ std::vector<std::string> vectors_for_lists(const Context &context, const ShardsC
 	if (collection::planned_disk_graphs(definition, 1).empty()) /* counting reads all ids */
 		return vectors;
 	const auto graphs = collection::planned_disk_graphs(definition, points_of(plan_loads(shards, definition, task)));
-	for (const collection::DiskGraph &graph : collection::graphs_without_room(*context.pool, graphs))
+	for (const collection::DiskGraph &graph : collection::graphs_without_room(*context.pool, graphs)) {
+		spdlog::info("{}: the graph of vector \"{}\" could take {} MB, so it needs lists", task.subject(), graph.vector,
+					 graph.bytes >> 20);
 		vectors.push_back(graph.vector);
+	}
 	return vectors;
 }
 

@@ -304,7 +304,7 @@ bool suits_lists(const VectorParams &params, const model::HnswConfig &hnsw)
 /* A bulk load with m = 0 will probably get the default. */
 uint64_t on_disk_node_bytes(const VectorColumn &vector, const std::optional<model::QuantizationConfig> &quantization)
 {
-	constexpr uint64_t kHeaderBytes = 48, kBytesPerM = 12, kDefaultM = 16;
+	constexpr uint64_t kHeaderBytes = 112, kBytesPerM = 8, kDefaultM = 16;
 	const auto &config = vector.params.quantization ? vector.params.quantization : quantization;
 	const uint64_t dimensions = vector.params.size;
 	return kHeaderBytes + kBytesPerM * graph_m(vector.hnsw).value_or(kDefaultM) +

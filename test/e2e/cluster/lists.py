@@ -123,9 +123,10 @@ def test_a_snapshot_has_lists_and_a_patch_changes_the_index(cluster, peers):
     same(method(node, "copied"), "inverted")
 
 
-# Half of that cache is for graphs. At m = 48, it holds about 4,500 of these points.
+# Half of that cache is for graphs. At m = 64, it holds about 4,500 of these points.
 LITTLE_CACHE = {"postgres.shared_buffers_mb": 6, "postgres.settings.effective_cache_size": "6MB"}
-WITH_GRAPH = CONFIG | {"hnsw_config": {"full_scan_threshold": 10, "m": 48}}
+WITH_GRAPH = CONFIG | {"hnsw_config": {"full_scan_threshold": 10, "m": 64}}
+GRAPH_COUNT = "SELECT count(*) FROM pg_indexes WHERE indexdef LIKE '%USING hnsw%'"
 
 
 def add_points(node, name, first, count=POINTS):
@@ -173,14 +174,17 @@ def test_a_bulk_load_and_a_recovery_build_no_graph_that_is_too_large(cluster):
     assert "USING inverted" in node.log() and "USING hnsw" not in node.log()
 
 
-def test_a_vector_that_no_point_has_takes_no_room(cluster):
+def test_a_named_vector_takes_room_only_when_points_have_it(cluster):
     node = cluster.single(LITTLE_CACHE, name="named").start()
     node.put("/collections/named", WITH_GRAPH | {"vectors": {name: CONFIG["vectors"] for name in ("", "rare")}})
     add_points(node, "named", 0)
     node.put("/collections/large", WITH_GRAPH)
     add_points(node, "large", 0, 2 * POINTS)
     await_lists(node, "large")
-    same(node.psql("SELECT count(*) FROM pg_indexes WHERE indexdef LIKE '%USING hnsw%'"), "2")
+    same(node.psql(GRAPH_COUNT), "2")
+    points = [{"id": i, "vector": {"rare": value}} for i, value in enumerate(VECTORS)]
+    node.put("/collections/named/points/vectors?wait=true", {"points": points})
+    wait_until(lambda: node.psql(GRAPH_COUNT) == "1", "lists for one of the two vectors")
 
 
 def test_a_backup_is_restored_although_its_points_bring_lists(cluster):
@@ -195,9 +199,8 @@ def test_a_backup_is_restored_although_its_points_bring_lists(cluster):
     answer = first.request("POST", "/cluster/snapshots/upload", FORM_HEAD + backup + FORM_END, FORM)
     same(answer.status, 200, answer.body)
     same(first.post("/collections/saved/points/count", {"exact": True})["count"], 4 * POINTS)
-    graphs = "SELECT count(*) FROM pg_indexes WHERE indexdef LIKE '%USING hnsw%'"
     for peer in (first, second):
-        wait_until(lambda peer=peer: peer.psql(graphs) == "0", "lists on all shards")
+        wait_until(lambda peer=peer: peer.psql(GRAPH_COUNT) == "0", "lists on all shards")
 
 
 def test_all_replicas_get_lists_when_one_peer_needs_them(cluster):
