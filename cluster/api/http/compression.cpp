@@ -178,21 +178,25 @@ std::optional<Coding> coding_of(std::string_view name)
 
 Coding preferred_coding(std::string_view accept_encoding)
 {
-	Coding best = Coding::kIdentity;
+	std::optional<bool> gzip, deflate;
+	bool others = false;
 	while (!accept_encoding.empty()) {
 		const size_t comma = accept_encoding.find(',');
-		const std::string_view item = accept_encoding.substr(0, comma);
+		const std::string item = model::lower_case(accept_encoding.substr(0, comma));
 		accept_encoding = comma == std::string_view::npos ? std::string_view() : accept_encoding.substr(comma + 1);
 		const size_t semicolon = item.find(';');
-		const std::string word = model::lower_case(model::trimmed(item.substr(0, semicolon)));
-		if (semicolon != std::string_view::npos && is_forbidden(item.substr(semicolon)))
-			continue;
-		if (word == "gzip" || word == "*")
-			return Coding::kGzip;
-		if (word == "deflate")
-			best = Coding::kDeflate;
+		const std::string_view word = model::trimmed(std::string_view(item).substr(0, semicolon));
+		const bool is_allowed = !is_forbidden(item);
+		if (word == "gzip")
+			gzip = is_allowed;
+		else if (word == "deflate")
+			deflate = is_allowed;
+		else if (word == "*")
+			others = is_allowed;
 	}
-	return best;
+	if (gzip.value_or(others))
+		return Coding::kGzip;
+	return deflate.value_or(others) ? Coding::kDeflate : Coding::kIdentity;
 }
 
 std::string compress(std::string_view text, Coding coding)

@@ -459,6 +459,9 @@ TEST(Compression, KnowsCodings)
 	EXPECT_EQ(preferred_coding("deflate, gzip"), Coding::kGzip);
 	EXPECT_EQ(preferred_coding("deflate"), Coding::kDeflate);
 	EXPECT_EQ(preferred_coding("*"), Coding::kGzip);
+	EXPECT_EQ(preferred_coding("gzip;q=0, *"), Coding::kDeflate);
+	EXPECT_EQ(preferred_coding("*, gzip;Q=0, deflate ; q=0.0"), Coding::kIdentity);
+	EXPECT_EQ(preferred_coding("*;q=0, gzip;q=0.1"), Coding::kGzip);
 	EXPECT_EQ(preferred_coding("br, identity"), Coding::kIdentity);
 	EXPECT_EQ(preferred_coding(""), Coding::kIdentity);
 	EXPECT_EQ(coding_of("GZIP"), Coding::kGzip);
