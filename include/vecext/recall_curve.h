@@ -38,6 +38,8 @@ struct EffortByRank {
 	float ef[kMeasuredRankCount];
 
 	float at(double rank) const;
+	/* For a search of k rows, whose ef is at least k. */
+	float for_limit(double k) const;
 	EffortByRank times(float factor) const;
 };
 
@@ -50,7 +52,7 @@ struct RecallCurve {
 	/* The rest needs a curve that is not empty. */
 	EffortByRank effort_for(double recall) const;
 	bool reaches(double recall, double rank) const;
-	double recall_at(float ef, double rank) const;
+	double recall_at(float ef, double k) const;
 };
 static_assert(sizeof(RecallCurve) == 88);
 

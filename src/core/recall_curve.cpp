@@ -68,6 +68,17 @@ float EffortByRank::at(double rank) const
 	return to * std::pow(std::clamp(to / from, kLeastPerDecade, kMostPerDecade), part - 1);
 }
 
+/* An ef below the last rank was never measured. The guess for it can be far too low, and would draw down the ranks
+ * before it. */
+float EffortByRank::for_limit(double k) const
+{
+	constexpr uint32_t kLast = kMeasuredRankCount - 1;
+	EffortByRank measured = *this;
+	if (k < kMeasuredRanks[kLast])
+		measured.ef[kLast] = std::max<float>(ef[kLast], kMeasuredRanks[kLast]);
+	return measured.at(k);
+}
+
 EffortByRank EffortByRank::times(float factor) const
 {
 	EffortByRank scaled = *this;
@@ -98,13 +109,13 @@ bool RecallCurve::reaches(double recall, double rank) const
 }
 
 /* Inverts effort_for() by bisection, so that the two agree at all ranks. */
-double RecallCurve::recall_at(float ef, double rank) const
+double RecallCurve::recall_at(float ef, double k) const
 {
 	constexpr int kHalvings = 20;
 	double low = 0, high = 1;
 	for (int i = 0; i < kHalvings; i++) {
 		const double middle = (low + high) / 2;
-		(reaches(middle, rank) && effort_for(middle).at(rank) <= ef ? low : high) = middle;
+		(reaches(middle, k) && effort_for(middle).for_limit(k) <= ef ? low : high) = middle;
 	}
 	return high;
 }

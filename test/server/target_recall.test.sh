@@ -106,6 +106,16 @@ at_most "$(sql "$pages; SELECT (hnsw_recall('scaled_v', 250, 10, 10) - hnsw_reca
 at_most "$(sql "$pages; SET hnsw.iterative_scan = strict_order; SET hnsw.target_recall = 0.99;
 	SELECT hnsw_recall('item_v', 50, 10, 10)")" 0.85 "its ef_search overrides a target in iterative scans too"
 
+# In a small index, a search for 100 rows exceeds any target with its least effort.
+sql "SELECT setseed(0.7); CREATE FUNCTION wide_noise() RETURNS vector RETURN (SELECT array_agg(random() - 0.5) FROM generate_series(1, 96));
+	CREATE TABLE few AS SELECT wide_noise()::vector(96) AS v FROM generate_series(1, 1500);
+	CREATE INDEX few_v ON few USING hnsw (v vector_ip_ops) WITH (layout = plain); SELECT hnsw_measure('few_v')" >/dev/null
+for case in 0.9:15:0.885 0.95:20:0.935 0.99:40:0.985; do
+	IFS=: read -r target k least <<<"$case"
+	at_least "$(sql "SET hnsw.target_recall = $target; SELECT hnsw_recall('few_v', 200, $k, NULL,
+		ARRAY(SELECT wide_noise() FROM setseed(0.5), generate_series(1, 200)))::numeric")" "$least" "$target holds for $k rows too"
+done
+
 # Before the first curve.
 sql "CREATE TABLE many AS SELECT ARRAY[i % 181, i / 181]::vector(2) AS v FROM generate_series(1, 32000) i;
 	CREATE INDEX many_v ON many USING hnsw (v vector_l2_ops) WITH (m = 8, ef_construction = 16)"

@@ -38,6 +38,27 @@ TEST(RecallCurve, InterpolatesBetweenEfsAndRanks)
 	EXPECT_EQ(EffortByRank{}.at(50), 0);
 }
 
+/* Misses follow a random power law. In small indexes they fall much faster than 1 / ef. */
+TEST(RecallCurve, ReachesTheRecallAtEachLimit)
+{
+	std::mt19937 random(5);
+	const auto between = [&](double least, double most) { return std::uniform_real_distribution(least, most)(random); };
+	for (int turn = 0; turn < 300; turn++) {
+		const double usual = between(0.05, 0.5), by_ef = between(1, 3), by_rank = between(0.2, 0.8);
+		const auto missed = [&](double ef, double k) {
+			return usual * std::pow(std::pow(k / 10, by_rank) * 10 / ef, by_ef);
+		};
+		RecallCurve curve = {{{10, {}}, {10, {}}, {100, {}}}, {}};
+		for (uint32_t i = 0; i < kMeasuredRankCount; i++)
+			for (uint32_t step = 0; step < 8; step++)
+				curve.by_rank[i].append(missed(curve.by_rank[i].ef_of_step(step), kMeasuredRanks[i]));
+		const double recall = between(0.9, 0.99), k = std::round(between(10, 100));
+		const double ef = std::max<double>(curve.effort_for(recall).for_limit(k), k);
+		EXPECT_LE(missed(ef, k), 1.05 * (1 - recall)) << turn;
+		EXPECT_GE(curve.recall_at(static_cast<float>(ef), k), recall - 0.001) << turn;
+	}
+}
+
 TEST(RecallCurve, SpendsNothingOnAFlatEnd)
 {
 	const MissSeries series = miss_series(10, {0.5, 0.2, 0.21, 0.2, 0.199});

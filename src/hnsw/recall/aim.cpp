@@ -110,7 +110,8 @@ RecallAim aim_of_search(Relation index, const MetaPage &meta, CurveKind kind, ui
 	aim.effort = effort_for_target(index, meta, kind, aim.target);
 	const bool lacks_curve =
 		aim.target.recall > 0 && !aim.target.is_explicit && curve_in_use(index, meta, kind) == nullptr;
-	const float wanted = lacks_curve ? default_ef_without_curve(estimated_nodes(index, meta)) : aim.effort.at(rank);
+	const float wanted =
+		lacks_curve ? default_ef_without_curve(estimated_nodes(index, meta)) : aim.effort.for_limit(rank);
 	const auto ef = static_cast<uint32>(std::min<float>(std::ceil(wanted), kMostProbed));
 	aim.least_ef = std::max(aim.least_ef, ef);
 	wants.ef = std::max(wants.ef, ef);

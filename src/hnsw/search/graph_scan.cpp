@@ -274,7 +274,7 @@ private:
 		const uint64 rank = std::max<uint64>(rows + dead, wants_.trusted_rank * 3 / 2);
 		/* A beam has two places for each unit of ef, and a dead node needs only one. */
 		const uint64 ef = std::max({rows, rows * demand.look_ahead / 2,
-									static_cast<uint64>(search_->aim.effort.at(demand.consumed + missing))}) +
+									static_cast<uint64>(search_->aim.effort.for_limit(demand.consumed + missing))}) +
 						  (rank - rows) / 2;
 		if (ef > kMostEf || current_meta().state.centre_version != search_->reader.handle->centre_version)
 			return Stop::kIncomplete;

@@ -121,7 +121,7 @@ def figures_of_stage(life: Life) -> Iterator[Figure]:
         if life.metric != "l2":
             yield from recall(life, "under a snapshot, queries unlike the rows", unlike_rows(few))
         life.end_snapshot()
-    yield from recall(life, "queries like the rows", queries, life.random.choice([10, 10, 40]))
+    yield from recall(life, "queries like the rows", queries, life.random.choice([10, 20, 40]))
     yield from recall(life, f"WHERE {where[0]}", few, where=where)
     if life.metric != "l2":
         yield from recall(life, "queries unlike the rows", unlike_rows(few))
