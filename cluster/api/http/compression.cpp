@@ -187,7 +187,7 @@ Coding preferred_coding(std::string_view accept_encoding)
 		const size_t semicolon = item.find(';');
 		const std::string_view word = model::trimmed(std::string_view(item).substr(0, semicolon));
 		const bool is_allowed = !is_forbidden(item);
-		if (word == "gzip")
+		if (coding_of(word) == Coding::kGzip)
 			gzip = is_allowed;
 		else if (word == "deflate")
 			deflate = is_allowed;

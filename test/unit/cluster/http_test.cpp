@@ -461,6 +461,7 @@ TEST(Compression, KnowsCodings)
 	EXPECT_EQ(preferred_coding("*"), Coding::kGzip);
 	EXPECT_EQ(preferred_coding("gzip;q=0, *"), Coding::kDeflate);
 	EXPECT_EQ(preferred_coding("*, gzip;Q=0, deflate ; q=0.0"), Coding::kIdentity);
+	EXPECT_EQ(preferred_coding("x-gzip;q=0, *"), Coding::kDeflate);
 	EXPECT_EQ(preferred_coding("*;q=0, gzip;q=0.1"), Coding::kGzip);
 	EXPECT_EQ(preferred_coding("br, identity"), Coding::kIdentity);
 	EXPECT_EQ(preferred_coding(""), Coding::kIdentity);
