@@ -13,19 +13,25 @@ namespace vecext::collection {
 
 namespace {
 
-uint64_t select_bytes(postgres::Pool &pool, const std::string &sql)
+postgres::Result select_rows(postgres::Pool &pool, const std::string &sql)
 {
 	const model::Deadline deadline = std::chrono::steady_clock::now() + std::chrono::seconds(2);
-	const auto select = [&](postgres::Connection &connection) { return connection.command(sql, deadline); };
-	return std::stoull(pool.run(deadline, select).text(0, 0));
+	return pool.run(deadline, [&](postgres::Connection &connection) { return connection.command(sql, deadline); });
 }
 
 /* Few points may have a named vector. The files alone would not do, because they keep the room of deleted points. */
-void limit_to_files(postgres::Pool &pool, DiskGraph *graph)
+void limit_to_files(postgres::Pool &pool, DiskGraphs *graphs)
 {
-	static constexpr char kSizes[] = "SELECT least({0}, sum(coalesce(pg_relation_size(to_regclass(name)), {0})))"
-									 " FROM unnest('{{{1}}}'::text[]) name";
-	graph->bytes = select_bytes(pool, fmt::format(kSizes, graph->bytes, fmt::join(graph->indexes, ",")));
+	static constexpr char kSizes[] =
+		"SELECT (SELECT least(bytes, sum(coalesce(pg_relation_size(to_regclass(name)), bytes)))"
+		" FROM unnest(names::text[]) name) FROM (VALUES {}) graph (place, bytes, names) ORDER BY place";
+	std::vector<std::string> rows;
+	rows.reserve(graphs->size());
+	for (const DiskGraph &graph : *graphs)
+		rows.push_back(fmt::format("({}, {}, '{{{}}}')", rows.size(), graph.bytes, fmt::join(graph.indexes, ",")));
+	const postgres::Result sizes = select_rows(pool, fmt::format(kSizes, fmt::join(rows, ", ")));
+	for (int row = 0; DiskGraph & graph : *graphs)
+		graph.bytes = std::stoull(sizes.text(row++, 0));
 }
 
 DiskGraphs left_over(DiskGraphs graphs, uint64_t room)
@@ -75,12 +81,10 @@ DiskGraphs graphs_without_room(postgres::Pool &pool, DiskGraphs graphs)
 {
 	static constexpr char kCache[] = "SELECT greatest(pg_size_bytes(current_setting('effective_cache_size')),"
 									 " pg_size_bytes(current_setting('shared_buffers')))";
-	const uint64_t room = graphs.empty() ? 0 : select_bytes(pool, kCache) / 2;
+	const uint64_t room = graphs.empty() ? 0 : std::stoull(select_rows(pool, kCache).text(0, 0)) / 2;
 	if (left_over(graphs, room).empty())
 		return {};
-	for (DiskGraph &graph : graphs)
-		if (!graph.indexes.empty())
-			limit_to_files(pool, &graph);
+	limit_to_files(pool, &graphs);
 	return left_over(std::move(graphs), room);
 }
 
