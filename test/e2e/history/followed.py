@@ -3,7 +3,7 @@
 import threading
 
 from guests import Guest
-from lives import START, compare, migrate, write
+from lives import ROWS, START, compare, migrate, write
 from managed import POSTS, catch_up
 from models import DIMENSIONS, embed, require_current
 from session import Session
@@ -18,6 +18,8 @@ class FollowedSource(Guest):
         super().__init__(peers, seed)
         self._source, self._service, self._story = source, service, [seed]
         source.app()(f"{POSTS}; {START}")
+        # The writer replaces its keys within seconds, and a resync refuses to delete most of a table.
+        source.app()(f"INSERT INTO posts (id, body) SELECT n, 'kept' FROM generate_series({ROWS}, {2 * ROWS}) n")
         source.admin()("ALTER PUBLICATION search ADD TABLES IN SCHEMA whole")
         catch_up(self.host)
         sql = Session(self.host)
