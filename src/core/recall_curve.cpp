@@ -69,13 +69,13 @@ float EffortByRank::at(double rank) const
 }
 
 /* An ef below the last rank was never measured. The guess for it can be far too low, and would draw down the ranks
- * before it. */
+ * before it. So would an ef that suffices only because a search for so many rows is generous by itself. */
 float EffortByRank::for_limit(double k) const
 {
 	constexpr uint32_t kLast = kMeasuredRankCount - 1;
 	EffortByRank measured = *this;
 	if (k < kMeasuredRanks[kLast])
-		measured.ef[kLast] = std::max<float>(ef[kLast], kMeasuredRanks[kLast]);
+		measured.ef[kLast] = std::max<float>({ef[kLast], ef[kLast - 1], kMeasuredRanks[kLast]});
 	return measured.at(k);
 }
 

@@ -116,6 +116,14 @@ for case in 0.9:15:0.885 0.95:20:0.935 0.99:40:0.985; do
 		ARRAY(SELECT wide_noise() FROM setseed(0.5), generate_series(1, 200)))::numeric")" "$least" "$target holds for $k rows too"
 done
 
+# Without clusters, a walk of the copy ends at its ceiling of steps. That is generous for 100 rows, whatever the ef.
+sql "SELECT setseed(0.1); CREATE FUNCTION widest_noise() RETURNS vector RETURN (SELECT array_agg(random() - 0.5) FROM generate_series(1, 384));
+	CREATE TABLE even AS SELECT widest_noise()::vector(384) AS v FROM generate_series(1, 10000);
+	CREATE INDEX even_v ON even USING hnsw (v vector_cosine_ops); SELECT hnsw_prewarm('even_v'); SELECT hnsw_measure('even_v')" >/dev/null
+at_least "$(sql "SET hnsw.target_recall = 0.99; SELECT hnsw_recall('even_v', 100, 40, NULL,
+	ARRAY(SELECT widest_noise() FROM setseed(0.5), generate_series(1, 100)))::numeric")" 0.98 "0.99 holds for 40 rows in the copy"
+sql "DROP TABLE few, even" >/dev/null
+
 # Before the first curve.
 sql "CREATE TABLE many AS SELECT ARRAY[i % 181, i / 181]::vector(2) AS v FROM generate_series(1, 32000) i;
 	CREATE INDEX many_v ON many USING hnsw (v vector_l2_ops) WITH (m = 8, ef_construction = 16)"

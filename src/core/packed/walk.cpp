@@ -6,6 +6,8 @@
 #include <cmath>
 #include <cstring>
 
+#include "vecext/recall_curve.h"
+
 namespace vecext::packed {
 
 namespace {
@@ -39,6 +41,17 @@ float distortion(uint32_t bits)
 	return bits == 1 ? 0.755f : bits == 2 ? 0.365f : 0.108f;
 }
 
+/* A recall curve has the ranks 10 and 100, and assumes a power law between them. So the ceiling follows one there. */
+uint32_t most_steps_for(float rank, float ef)
+{
+	constexpr float kStepsPerRootOfEf = 55, kStepsPerEf = 5, kStepsPerRank = 12;
+	constexpr float kLower = kMeasuredRanks[1], kUpper = kMeasuredRanks[2];
+	float steps = std::max(kStepsPerRootOfEf * std::sqrt(ef), kStepsPerEf * ef);
+	if (rank > kLower && rank < kUpper && steps < kStepsPerRank * kUpper)
+		steps *= std::pow(kStepsPerRank * kUpper / steps, std::log10(rank / kLower));
+	return static_cast<uint32_t>(std::max(steps, kStepsPerRank * rank));
+}
+
 } /* namespace */
 
 /* The numbers are fitted. The slack decides on clustered data, the floor on data of few true dimensions, and
@@ -46,14 +59,13 @@ float distortion(uint32_t bits)
 EndRule end_rule(uint32_t rank, uint32_t ef) noexcept
 {
 	constexpr float kSlack = 0.08f, kSlackPerDoubling = 0.05f, kSlackPerHalving = 0.02f, kLeastSlack = 0.04f;
-	constexpr uint32_t kLeastMoreNodes = 16, kStepsPerRootOfEf = 55, kStepsPerEf = 5, kStepsPerRank = 12;
+	constexpr uint32_t kLeastMoreNodes = 16;
 	const float doublings = std::log2(static_cast<float>(ef) / static_cast<float>(rank));
 	return {
 		.rank = rank,
 		.slack = std::max(kSlack + doublings * (doublings > 0 ? kSlackPerDoubling : kSlackPerHalving), kLeastSlack),
 		.least_nodes = ef + kLeastMoreNodes,
-		.most_steps = std::max(
-			{static_cast<uint32_t>(kStepsPerRootOfEf * std::sqrt(ef)), kStepsPerEf * ef, kStepsPerRank * rank}),
+		.most_steps = most_steps_for(static_cast<float>(rank), static_cast<float>(ef)),
 	};
 }
 

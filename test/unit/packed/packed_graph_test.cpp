@@ -3,11 +3,13 @@
 
 #include <array>
 #include <map>
+#include <random>
 #include <set>
 #include <thread>
 
 #include "packed/mirror.h"
 #include "vecext/packed/nearest.h"
+#include "vecext/recall_curve.h"
 
 namespace vecext::packed {
 namespace {
@@ -108,6 +110,22 @@ TEST_P(PackedMetric, CodesBoundTheNearestNodeAsVectorsDo)
 }
 
 /* If other nodes made the count begin again, twins would take several ranks. */
+/* Without clusters, the steps decide the recall. Those that it needs rise as a power of the rank. */
+TEST(PackedEndRule, AllowsTheStepsThatACurveInterpolates)
+{
+	std::mt19937 random(3);
+	const auto between = [&](uint32_t least, uint32_t most) {
+		return std::uniform_int_distribution(least, most)(random);
+	};
+	for (int turn = 0; turn < 1000; turn++) {
+		const uint32_t usual = between(40, 400), deep = between(100, 250), k = between(11, 99);
+		const EffortByRank effort = {{1, static_cast<float>(usual), static_cast<float>(deep)}};
+		const double from = end_rule(10, usual).most_steps, to = end_rule(100, deep).most_steps;
+		const auto ef = static_cast<uint32_t>(std::ceil(effort.for_limit(k)));
+		EXPECT_GE(end_rule(k, ef).most_steps, 0.95 * from * std::pow(to / from, std::log10(k / 10.0))) << turn;
+	}
+}
+
 TEST(PackedTwins, AWalkCountsThemAcrossOtherNodes)
 {
 	constexpr uint32_t kNodes = 400, kStep = 8;
