@@ -47,6 +47,29 @@ CodeFactors encode_entry(const Coder &coder, const uint8_t *fine_code, const flo
 	return {factors_of_code(fine_code, padded).add + weight * product.add, weight * product.scale};
 }
 
+/* In a tight list, many levels of a row equal the mean's. Their signs then follow the mean itself, so the estimates err
+ * most for a query that differs from the mean along its direction. The `add` of an entry exceeds that of its fine code
+ * by its error for the mean, so a list can measure that. error_of_entry() also covers a few close rows among others. */
+struct ListWriter::Errors {
+	float greatest = kUsualError;
+	double error_squares = 0, scale_squares = 0;
+
+	void add(CodeFactors entry, RabitqFactors fine)
+	{
+		greatest = std::max(greatest, error_of_entry(entry.scale, fine.scale));
+		error_squares += std::pow(double{entry.add} - fine.add, 2);
+		scale_squares += std::pow(double{entry.scale}, 2);
+	}
+
+	float of_list(float mean_square) const
+	{
+		constexpr float kShareAlongMean = 0.7F, kGreatestError = 100; /* the former is that of a far query */
+		const double unit = scale_squares * mean_square;
+		const auto along_mean = static_cast<float>(unit > 0 ? std::sqrt(error_squares / unit) : 0);
+		return std::max(greatest, bounded(kShareAlongMean * along_mean, kGreatestError));
+	}
+};
+
 ListWriter::ListWriter(Arena arena, const Coder &coder, postings::SegmentWriter &segment, CodeArray sample)
 	: coder_(&coder), sizes_(coder.dimensions()), heads_(arena, segment, PageKind::kCentroids),
 	  blocks_(arena, segment, PageKind::kLists), segment_mean_(arena.allocate<float>(coder.padded())),
@@ -85,9 +108,10 @@ void ListWriter::add_list(const uint8_t *records, size_t count, ListKind kind)
 		std::copy_n(segment_head_, sizes_.code, head_);
 		head.mean_square = ordered_dot(mean_, mean_, coder_->padded());
 	}
+	Errors errors;
 	for (size_t first = 0; first < count; first += kBlockSlots)
-		head.error =
-			std::max(head.error, write_block(records + first * stride, std::min<size_t>(count - first, kBlockSlots)));
+		write_block(records + first * stride, std::min<size_t>(count - first, kBlockSlots), errors);
+	head.error = errors.of_list(head.mean_square);
 	write_head(head);
 	next_block_ += blocks;
 	lists_++;
@@ -167,18 +191,16 @@ void ListWriter::write_head(const ListHead &head)
 	heads_.append(&head, sizeof head);
 }
 
-float ListWriter::write_block(const uint8_t *records, size_t count)
+void ListWriter::write_block(const uint8_t *records, size_t count, Errors &errors)
 {
 	BlockEntries entries = {};
-	float error = 0;
 	std::ranges::fill(entries.add, HUGE_VALF);
 	memset(block_, 0, sizes_.block_codes);
 	for (uint32_t slot = 0; slot < count; slot++, records += sizeof(EntryRecord) + sizes_.code) {
 		const auto record = read_as<EntryRecord>(records);
 		const CodeFactors factors = encode_entry(*coder_, records + sizeof record, mean_, point_, bits_);
 		store_code(block_, slot, bits_, coder_->padded(), 1);
-		const float fine_scale = factors_of_code(records + sizeof record, coder_->padded()).scale;
-		error = std::max(error, error_of_entry(factors.scale, fine_scale));
+		errors.add(factors, factors_of_code(records + sizeof record, coder_->padded()));
 		entries.add[slot] = factors.add;
 		entries.scale[slot] = factors.scale;
 		entries.documents[slot] = record.document;
@@ -187,7 +209,6 @@ float ListWriter::write_block(const uint8_t *records, size_t count)
 	}
 	blocks_.append(block_, sizes_.block_codes);
 	blocks_.append(&entries, sizeof entries);
-	return error;
 }
 
 } /* namespace vecext::ivf */

@@ -45,12 +45,13 @@ public:
 	void finish(SegmentHeader &header);
 
 private:
+	struct Errors;
+
 	/* Leaves the coded mean in `mean` and in head_. Leaves the rows' squared distances from the segment's mean in squares_. */
 	void find_mean(CodeArray codes, float *mean);
 	ListHead head_for(uint32_t blocks);
 	void write_head(const ListHead &head);
-	/* Returns the greatest error of its entries. */
-	float write_block(const uint8_t *records, size_t count);
+	void write_block(const uint8_t *records, size_t count, Errors &errors);
 
 	const Coder *coder_;
 	Sizes sizes_;

@@ -265,6 +265,24 @@ TEST(Ivf, TellsNearCopiesApart)
 	EXPECT_GE(recall_of(index, queries), 0.97);
 }
 
+/* The errors of codes change their nature where a row's distance from its list's mean nears the steps of its code. */
+TEST(Ivf, ReachesItsRecallInTopicsOfAnyWidth)
+{
+	std::mt19937_64 random(1);
+	for (int turn = 0; turn < 6; turn++) {
+		const float noise = 0.28F + 0.05F * (static_cast<float>(turn) + static_cast<float>(random() % 100) / 100);
+		std::vector<Values> rows = draw_vectors(1500 + turn, turn % 2 == 0 ? 384 : 768, 5, noise);
+		std::vector<Values> queries = take_queries(rows);
+		for (size_t i = 0; i < queries.size(); i++)
+			std::ranges::transform(queries[i], rows[i], queries[i].begin(),
+								   [](float own, float near) { return std::lerp(near, own, 0.2F); });
+		DenseRows index(turn % 3 == 0 ? Metric::kCosine : Metric::kL2, rows);
+		ASSERT_TRUE(index.add_segment(rows).is_ok());
+		EXPECT_GE(recall_of(index, queries), 0.95) << noise;
+		EXPECT_GE(recall_of(index, queries, {.wanted = 10, .effort = 200}), 0.985) << noise;
+	}
+}
+
 TEST(Ivf, IsNotBlurredByOutliers)
 {
 	std::vector<Values> rows = draw_vectors(4000, 64, 50, 1);
