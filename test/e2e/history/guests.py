@@ -94,7 +94,10 @@ class Statements(Guest):
             self._database = Database(self.host.conninfo, self._corpus)
         case = draw_case(self.seed, next(self._cases), self._corpus)
         truth = Truth(self._database, self._corpus, case)
-        statement = prepare(self._database, case, as_drawn(case))
+        attempt = as_drawn(case)
+        if attempt.call == "plpgsql":  # PostgreSQL keeps each dropped function of that language, which looks like a leak
+            attempt = attempt._replace(call="sql")
+        statement = prepare(self._database, case, attempt)
         fault, recall = truth.judge(self._database.connection.execute(statement).fetchall())
         self._recalls.append(recall)
         if fault == "recall":  # any graph has a few hard questions, but more effort must mend their answers
