@@ -280,6 +280,13 @@ TEST(Ivf, ReachesItsRecallInTopicsOfAnyWidth)
 		ASSERT_TRUE(index.add_segment(rows).is_ok());
 		EXPECT_GE(recall_of(index, queries), 0.95) << noise;
 		EXPECT_GE(recall_of(index, queries, {.wanted = 10, .effort = 200}), 0.985) << noise;
+		for (Values &query : queries) {
+			std::ranges::fill(query, 0);
+			for (int i = 0; i < 40; i++)
+				std::ranges::transform(query, rows[random() % rows.size()], query.begin(),
+									   [](float sum, float value) { return sum + value / 40; });
+		}
+		EXPECT_GE(recall_of(index, queries), 0.95) << "for means of rows, at " << noise;
 	}
 }
 
