@@ -186,7 +186,7 @@ class Backups(Guest):
 
     def play(self):
         answer = self.host.request("POST", "/cluster/snapshots")
-        if answer.status in (408, 409, 500, 503, 507):
+        if answer.status in (408, 409, 500, 503, 507) or "during its resharding" in str(answer.body):
             raise Interrupted
         assert answer.status == 200, answer
         path = f"/snapshots/{answer.body['result']['name']}"
