@@ -153,24 +153,18 @@ bool SegmentScan::scan(uint32_t count, ScanBounds bounds, RowTest &test, ArenaVe
 	return true;
 }
 
-/* The signs of some rows follow the mean more than their list has measured. Those rows are often the nearest to a query
- * that differs from the mean mostly along its direction, such as a short one. The constants are fitted. */
-float SegmentScan::error_of(const RankedList &list, float square_to_mean)
-{
-	constexpr float kMoreAlongMean = 1.5F;
-	const float along = list.product - list.mean_square;
-	const float share_along = bounded(along / square_to_mean * along / list.mean_square, 1);
-	return list.error * (1 + kMoreAlongMean * share_along * share_along);
-}
-
-/* A 1-bit code estimates the fine code, and not the row. In a tight list, the error of that one is the larger. */
+/* A 1-bit code estimates the fine code, and not the row. In a tight list, the error of that one is the larger. Signs
+ * also follow the mean wherever a row has its level. That error grows with the part of the query's offset that lies
+ * along the mean, and does not shrink with the dimensions. Its factor is fitted. */
 float SegmentScan::least_error_of(const RankedList &list, float square_to_mean) const
 {
-	constexpr float kMargin = 2, kQueryRounding = 0.1F, kFloatRounding = 1e-6F;
-	const float unit = kMargin * kErrorOfFourBits * query_->coder()->product_weight() *
-					   std::sqrt(list.mean_square / static_cast<float>(query_->coarse().padded));
-	return unit * (std::sqrt(square_to_mean) + kQueryRounding * query_->fine().norm) +
-		   kFloatRounding * (std::fabs(query_->fine().base) + list.mean_square);
+	constexpr float kMargin = 2, kQueryRounding = 0.1F, kFloatRounding = 1e-6F, kErrorAlongMean = 0.065F;
+	const float weight = query_->coder()->product_weight();
+	const float unit =
+		kMargin * kErrorOfFourBits * weight * std::sqrt(list.mean_square / static_cast<float>(query_->coarse().padded));
+	const float of_fine_code = unit * (std::sqrt(square_to_mean) + kQueryRounding * query_->fine().norm) +
+							   kFloatRounding * (std::fabs(query_->fine().base) + list.mean_square);
+	return std::max(of_fine_code, kErrorAlongMean * weight * std::fabs(list.product - list.mean_square));
 }
 
 /* The rounding of the query makes errors as if it were farther from the list's mean. Scales are negative. */
@@ -182,8 +176,7 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 	const CodeQuery &coarse = query_->coarse();
 	const float length = query_->fine().norm, rounding = kRoundingPerStep * coarse.step;
 	const float square = std::max(length * length + list.mean_square - 2 * list.product, 0.0F);
-	const float error =
-		-error_of(list, square) * std::sqrt(square + rounding * rounding * static_cast<float>(coarse.padded));
+	const float error = -list.error * std::sqrt(square + rounding * rounding * static_cast<float>(coarse.padded));
 	const float base = query_->sign() * (query_->fine().base - query_->coder()->product_weight() * list.product);
 	const float least_error = least_error_of(list, square);
 	NearSlot slots[(kPageBytes / sizeof(BlockEntries) + 1) * kBlockSlots], *end = slots;

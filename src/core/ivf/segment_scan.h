@@ -85,7 +85,6 @@ private:
 	};
 
 	bool rank_lists();
-	static float error_of(const RankedList &list, float square_to_mean);
 	float least_error_of(const RankedList &list, float square_to_mean) const;
 	bool scan_list(const RankedList &list, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near,
 				   Leads &leads);
