@@ -19,6 +19,9 @@ using postings::Stream;
 using postings::StreamReader;
 using postings::StreamWriter;
 
+/* The most that chance adds to ListHead::error. Beyond it, the error is a bias, which has no long tail. */
+inline constexpr float kErrorOfCloseRows = 1.5F;
+
 /* A row that is so many times as far out as the median does not count for a mean. */
 inline constexpr float kOutlierFactor = 4;
 

@@ -19,7 +19,7 @@ constexpr float kUsualError = 0.3F;
  * rises gradually, because one row decides it for a whole list. */
 float error_of_entry(float scale, float fine_scale)
 {
-	constexpr float kErrorOfCloseRows = 1.5F, kUsualRatio = 5, kCloseRatio = 4;
+	constexpr float kUsualRatio = 5, kCloseRatio = 4;
 	if (!(scale > kUsualRatio * fine_scale))
 		return kUsualError;
 	const float closeness = (kUsualRatio - scale / fine_scale) / (kUsualRatio - kCloseRatio);

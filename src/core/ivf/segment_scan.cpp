@@ -214,6 +214,11 @@ bool SegmentScan::scan_list(const RankedList &list, ScanBounds bounds, RowTest &
 				continue;
 			NearEntry entry = {0, 0, row, document, place_, false, false};
 			entry.set_estimate({bounded(estimate.distance), bounded(estimate.error, 1e37F)}, bounds.deviations);
+			/* A bias needs no wider margin for a range (NearEntry::is_beyond). */
+			if (list.error > kErrorOfCloseRows && entry.lower > bounds.max_distance) {
+				const float of_chance = std::max(estimate.error * kErrorOfCloseRows / list.error, least_error);
+				entry.set_estimate({bounded(estimate.distance), bounded(of_chance, 1e37F)}, bounds.deviations);
+			}
 			if (!is_met(document))
 				near.push_back(entry);
 		}

@@ -290,6 +290,24 @@ TEST(Ivf, ReachesItsRecallInTopicsOfAnyWidth)
 	}
 }
 
+TEST(Ivf, FindsNearCopiesFromAfarAndSkipsThemBeyondARange)
+{
+	const std::vector<Values> rows = draw_vectors(3000, 384, 5, 0.1F);
+	std::vector<Values> queries = draw_vectors(kIvfQueries, 384, kIvfQueries, 0);
+	for (size_t i = 0; i < queries.size(); i++)
+		std::ranges::transform(queries[i], rows[i], queries[i].begin(), std::plus());
+	DenseRows index(Metric::kL2, rows);
+	ASSERT_TRUE(index.add_segment(rows).is_ok());
+	EXPECT_GE(recall_of(index, queries), 0.95);
+	index.counters = {};
+	for (uint32_t i = 0; i < queries.size(); i++) {
+		const auto bound = static_cast<float>(0.55 * std::pow(index.distance(queries[i], i), 2));
+		std::vector<double> found;
+		ASSERT_TRUE(index.search(queries[i], {.wanted = 10, .max_distance = bound}, found).is_ok());
+	}
+	EXPECT_LT(index.counters.fine_codes, kIvfQueries * 30);
+}
+
 TEST(Ivf, IsNotBlurredByOutliers)
 {
 	std::vector<Values> rows = draw_vectors(4000, 64, 50, 1);
