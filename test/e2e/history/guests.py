@@ -95,7 +95,8 @@ class Statements(Guest):
         case = draw_case(self.seed, next(self._cases), self._corpus)
         truth = Truth(self._database, self._corpus, case)
         attempt = as_drawn(case)
-        if attempt.call == "plpgsql":  # PostgreSQL keeps each dropped function of that language, which looks like a leak
+        # PostgreSQL keeps each dropped PL/pgSQL function in the session's memory, which looks like a leak.
+        if attempt.call == "plpgsql":
             attempt = attempt._replace(call="sql")
         statement = prepare(self._database, case, attempt)
         fault, recall = truth.judge(self._database.connection.execute(statement).fetchall())
