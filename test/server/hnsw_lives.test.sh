@@ -26,7 +26,8 @@ if in_long_run "fresh lives, with large tables, real embeddings and targets of r
 	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)
 	for seed in $(seq "${SEED:-1}" $((${SEED:-1} + $(scaled 2) - 1))); do seeds+=" hnsw:$seed inverted:$seed"; done
 	# Codes cannot order the far queries of these large tables. In 12005, invisible rows also use up a quota.
-	seeds+=" 12002 12005"
+	# In 2701058, the lists of outliers rank last for their own rows.
+	seeds+=" 12002 12005 2701058"
 	# In 31031, a crash loses the free space map. In 41075, versions of neighbours crowd the sample of k-means.
 	# In 41059, no worker merges the last rows of a new model, and NULLs keep autovacuum away.
 	seeds+=" inverted:31031 inverted:41075 hnsw:41059"

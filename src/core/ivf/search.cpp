@@ -62,6 +62,8 @@ public:
 		if (!status_.is_ok())
 			return false;
 		SegmentScan *segment = choose_segment();
+		for (uint32_t i = 0; i < segment_count_ && segment == nullptr; i++)
+			segment = segments_[i]->put_home_next() ? segments_[i] : nullptr;
 		if (segment == nullptr) {
 			end_scan();
 			return false;

@@ -72,6 +72,7 @@ bool SegmentScan::rank_lists()
 	const uint32_t heads = segment_.source.segment().terms + 1;
 	const float weight = query_->coder()->product_weight();
 	std::optional<float> segment_product;
+	float home_square = query_->sign() < 0 ? HUGE_VALF : 0; /* of the query's part along the home's mean */
 	const auto rank = [&](const uint8_t *bytes, uint32_t count) {
 		float products[kMostHeadsOnPage];
 		query_->products(bytes, sizes.head, count, products);
@@ -80,8 +81,13 @@ bool SegmentScan::rank_lists()
 		for (uint32_t i = first; i < count; i++) {
 			const auto head = read_as<ListHead>(bytes + i * sizes.head + sizes.code);
 			const auto [key, stretch] = best_place(head, weight * (products[i] - *segment_product), query_->sign());
-			(head.has_outliers != 0 ? outliers_ : waiting_)
-				.push_back({key, stretch, products[i], head.mean_square, head.error, head.first_block, head.blocks});
+			const RankedList list = {key,        stretch,          products[i], head.mean_square,
+									 head.error, head.first_block, head.blocks};
+			(head.has_outliers != 0 ? outliers_ : waiting_).push_back(list);
+			if (list.product * std::fabs(list.product) > home_square * list.mean_square && head.has_outliers == 0) {
+				home_square = list.product * list.product / list.mean_square;
+				home_ = list;
+			}
 		}
 	};
 	/* Nothing may be allocated while a page is held. */
@@ -100,6 +106,18 @@ bool SegmentScan::rank_lists()
 	std::ranges::make_heap(waiting_, ranks_later);
 	if (!waiting_.empty())
 		first_ = waiting_[0];
+	return true;
+}
+
+bool SegmentScan::put_home_next()
+{
+	if (!home_ || waiting_.empty() || home_->key < waiting_[0].key)
+		return false;
+	RankedList *home = std::ranges::find(waiting_, home_->first_block, &RankedList::first_block);
+	if (home == waiting_.end())
+		return false;
+	home->key = -HUGE_VALF;
+	std::push_heap(waiting_.begin(), home + 1, ranks_later);
 	return true;
 }
 

@@ -1,6 +1,8 @@
 /* segment_scan.h: one segment during a search: its lists in the order of their promise, its fine codes and its rows. */
 #pragma once
 
+#include <optional>
+
 #include "core/ivf/format.h"
 #include "vecext/ivf/search.h"
 
@@ -57,6 +59,10 @@ public:
 	bool has_lost_rows() const { return segment_.source.segment().dead > 0; }
 	uint64_t codes_scanned() const { return blocks_scanned_ * kBlockSlots; }
 
+	/* The query's *home* is the list in its direction, where an equal row would be. If that list still waits, it becomes
+	 * the next one, and the result is true. */
+	bool put_home_next();
+
 	/* Scans the next `count` lists, and appends their near entries that may pass. It gives a document only once. The first
 	 * call also scans the lists of outliers. */
 	bool scan(uint32_t count, ScanBounds bounds, RowTest &test, ArenaVector<NearEntry> &near);
@@ -99,6 +105,7 @@ private:
 	ArenaVector<RankedList> waiting_;  /* a heap */
 	ArenaVector<RankedList> outliers_; /* until the first call of scan() */
 	RankedList first_ = {};
+	std::optional<RankedList> home_;
 	uint32_t scanned_ = 0, lost_ = 0, last_near_list_ = 0;
 	uint64_t blocks_scanned_ = 0;
 	uint64_t *met_ = nullptr; /* a bit for each coded document */

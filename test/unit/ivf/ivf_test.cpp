@@ -1,4 +1,5 @@
 /* ivf_test.cpp: segments of dense vectors are well formed, and their searches reach the recall that was asked for. */
+#include <array>
 #include <bit>
 
 #include <gtest/gtest.h>
@@ -318,6 +319,30 @@ TEST(Ivf, IsNotBlurredByOutliers)
 	ASSERT_TRUE(index.add_segment(rows).is_ok());
 	EXPECT_GE(recall_of(index, queries), 0.95);
 	EXPECT_LT(index.counters.fine_codes, kIvfQueries * 300);
+}
+
+/* Rows that lack the direction which all others share lie in wide lists. Those rank badly even for their own rows. */
+TEST(Ivf, FindsEachRowByItsOwnVector)
+{
+	constexpr size_t kRowsPerStranger = 60;
+	std::mt19937_64 random(2);
+	for (int turn = 0; turn < 6; turn++) {
+		const std::vector<Values> words = draw_vectors(270 + turn, turn < 3 ? 256 : 384, 1000, 0);
+		std::vector<Values> rows(8000 + random() % 4000, Values(words[0].size())), strangers, others;
+		for (size_t i = 0; i < rows.size(); i++) {
+			const bool is_stranger = i % kRowsPerStranger == 0;
+			if (is_stranger)
+				std::ranges::generate(rows[i], [&] { return static_cast<float>(random() % 2001) / 600 - 1.67F; });
+			for (int word = 0; word < 3 && !is_stranger; word++)
+				std::ranges::transform(rows[i], words[random() % words.size()], rows[i].begin(), std::plus());
+			if (i % kRowsPerStranger < 2)
+				(is_stranger ? strangers : others).push_back(rows[i]);
+		}
+		DenseRows index(std::array{Metric::kL2, Metric::kInnerProduct, Metric::kCosine}[turn % 3], rows);
+		ASSERT_TRUE(index.add_segment(rows).is_ok());
+		EXPECT_GE(recall_of(index, strangers, {.wanted = 1}), 0.97) << turn;
+		EXPECT_GE(recall_of(index, others, {.wanted = 1}), 0.97) << turn;
+	}
 }
 
 /* By the rows and by their codes. */
