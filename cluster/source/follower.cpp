@@ -139,25 +139,34 @@ std::string Follower::follow(const Orders &orders)
 }
 
 /* A resync repairs anything. So a slot that no working subscription reads is dropped, and retains no WAL. */
-void Follower::check_subscription(const std::string &slot, const SlotState &state)
+void Follower::check_subscription(const std::string &slot, SlotState state)
 {
 	const SubscriptionState subscription = subscriber_->subscription();
 	const bool has_moved = subscription.exists && subscription.conninfo != source_conninfo_;
-	const char *fault = !subscription.exists     ? "the subscription is missing"
-						: !state.is_usable       ? "the source has lost the slot"
-						: !subscription.is_whole ? "the subscription was altered here"
-						: is_stuck(subscription) ? "the subscription cannot apply a change"
-												 : nullptr;
+	const char *fault = !subscription.exists           ? "the subscription is missing"
+						: !state.is_usable             ? "the source has lost the slot"
+						: may_have_lost_changes(state) ? "the source may have been restored"
+						: !subscription.is_whole       ? "the subscription was altered here"
+						: is_stuck(subscription)       ? "the subscription cannot apply a change"
+													   : nullptr;
 	if (has_moved && !state.exists)
 		spdlog::warn("source.url has changed. If the former source still has the slot {}, drop it there.", slot);
 	if (fault != nullptr) {
 		subscriber_->unsubscribe(fault);
 		if (state.exists)
 			publisher().drop_slot(slot);
+		state.retained_bytes.reset();
 	} else if (has_moved) {
 		subscriber_->set_conninfo(source_conninfo_);
 	}
-	subscriber_->note_retained(fault != nullptr ? std::nullopt : state.retained_bytes);
+	subscriber_->note_seen(state);
+}
+
+/* A restored disk keeps its timeline and our slot, and soon has as much WAL as before. */
+bool Follower::may_have_lost_changes(const SlotState &state)
+{
+	const SlotState last = subscriber_->last_seen();
+	return (state.started == last.started ? state.position : publisher().position_at_start()) < last.position;
 }
 
 bool Follower::is_stuck(const SubscriptionState &subscription)

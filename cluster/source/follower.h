@@ -29,7 +29,8 @@ private:
 	std::string look(const Orders &orders);
 	std::string leave(const Orders &orders);
 	std::string follow(const Orders &orders);
-	void check_subscription(const std::string &slot, const SlotState &state);
+	void check_subscription(const std::string &slot, SlotState state);
+	bool may_have_lost_changes(const SlotState &state);
 	bool is_stuck(const SubscriptionState &subscription);
 	Migration follow_migration(const Publication &publication);
 	std::string measure_lag(Position position);

@@ -3,7 +3,7 @@
  */
 #include "source/publisher.h"
 
-#include <fmt/core.h>
+#include <spdlog/spdlog.h>
 
 #include <sstream>
 
@@ -26,25 +26,31 @@ WHERE strpos(current_setting('synchronous_standby_names'), '*') > 0)sql";
 
 constexpr char kSlotState[] = R"sql(
 SELECT position - '0/0', slot_name IS NOT NULL, (wal_status <> 'lost' AND database = current_database()) IS TRUE,
-	CASE WHEN restart_lsn IS NOT NULL THEN greatest(position - restart_lsn, 0) END
+	CASE WHEN restart_lsn IS NOT NULL THEN greatest(position - restart_lsn, 0) END, extract(epoch FROM pg_postmaster_start_time())
 FROM pg_current_wal_flush_lsn() AS wal (position) LEFT JOIN pg_replication_slots ON slot_name = {})sql";
+
+/* A clean start replays nothing. The checkpoint of its shutdown then tells the position, until there is a newer one. */
+constexpr char kPositionAtStart[] = R"sql(
+SELECT coalesce(pg_last_wal_replay_lsn(), CASE WHEN checkpoint_time <= pg_postmaster_start_time() THEN checkpoint_lsn END, '0/0') - '0/0'
+FROM pg_control_checkpoint())sql";
 
 /* Whatever can change a row without a record in the stream is in the description. An oid or an xmin also tells of a
  * change that was undone between two polls. A partition's TRUNCATE is not published, so `parts` has their files.
- * `labels` has what the texts of a column's values depend on.
+ * `labels` has what the texts of a column's values depend on. `width` counts the columns, also the dropped ones.
+ * A change is logged with the key of its partition, so the subscription would not find the rows of an `unkeyed` one.
  *
  * A table that the publication does not name can leave it for a while. Another schema changes `member`, and SET LOGGED
  * rewrites the file. TRUNCATE is published, so it must be told from that. It takes consecutive oids for the table's
  * files, but a rewrite takes two for its row type in between. Other sessions can only make a TRUNCATE look like one. */
 constexpr char kDescribePublication[] = R"sql(
 WITH tables AS MATERIALIZED (
-	SELECT c.oid, relnamespace, nspname, relname, relkind, relfilenode, reltoastrelid, relispartition, relreplident, attnames, rowfilter,
+	SELECT c.oid, relnamespace, nspname, relname, relkind, relfilenode, reltoastrelid, relispartition, relreplident, relnatts, attnames, rowfilter,
 		format('%I.%I', nspname, relname) AS shown
 	FROM pg_publication_tables JOIN pg_namespace n ON nspname = schemaname JOIN pg_class c ON (relnamespace, relname) = (n.oid, tablename)
 	WHERE pubname = {0}),
 described AS (
 	SELECT shown, jsonb_build_object('origin', t.oid, 'schema', nspname, 'name', relname, 'file', relfilenode, 'key', key,
-			'filter', rowfilter, 'columns', columns, 'generated', generated,
+			'filter', rowfilter, 'columns', columns, 'width', relnatts, 'generated', generated, 'unkeyed', unkeyed,
 			'query', format('SELECT %s FROM %s%s WHERE %s', list, CASE relkind WHEN 'r' THEN 'ONLY ' END, shown, coalesce(rowfilter, 'true')),
 			'member', ARRAY(SELECT r.oid::text FROM pg_publication_rel r WHERE (prpubid, prrelid) = (p.oid, t.oid)
 				UNION ALL SELECT concat_ws(' ', s.oid, d.xmin) FROM pg_publication_namespace s, pg_depend d
@@ -57,6 +63,8 @@ described AS (
 			WHEN key IS NULL THEN format('%s has no primary key among its published columns. Add one on the source, or take the table'
 				' out of the publication.', shown)
 			WHEN unlogged IS NOT NULL THEN format('the changes of %s are not published. Run ALTER TABLE %1$s SET LOGGED on the source.', unlogged)
+			WHEN unkeyed IS NOT NULL THEN format('the replica identity of %s lacks a column of the key of %s. Run ALTER TABLE %1$s'
+				' REPLICA IDENTITY FULL on the source, or give both the same identity.', unkeyed, shown)
 			WHEN rowfilter IS NOT NULL AND partly_logged IS NOT NULL AND has_long_values THEN format('a row that enters the filter of %s would lose'
 				' its long values. Drop the filter, or publish all columns and run ALTER TABLE %s REPLICA IDENTITY FULL on the source.', shown, partly_logged)
 			WHEN NOT has_schema_privilege(relnamespace, 'USAGE')
@@ -82,7 +90,7 @@ described AS (
 							UNION SELECT unnest(ARRAY[typbasetype, typelem, (SELECT rngsubtype FROM pg_range WHERE id IN (rngtypid, rngmultitypid))]
 								|| ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0)) FROM used JOIN pg_type u ON u.oid = id)
 						SELECT coalesce(jsonb_object_agg(part, label), '{{}}') FROM used,
-							LATERAL (SELECT e.oid, enumlabel::text FROM pg_enum e WHERE enumtypid = id
+							LATERAL (SELECT e.oid, concat_ws(' ', e.xmin, enumlabel) FROM pg_enum e WHERE enumtypid = id
 								UNION ALL SELECT u.oid, ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = typrelid AND NOT attisdropped ORDER BY 1)::text
 								FROM pg_type u WHERE u.oid = id AND typtype = 'c') found (part, label)) END,
 					'revision', a.xmin::text, 'has_default', EXISTS (SELECT FROM pg_attribute m
@@ -101,7 +109,11 @@ described AS (
 		LATERAL (SELECT CASE WHEN bool_and(attname = ANY (names)) THEN array_agg(attname ORDER BY place) END
 			FROM pg_index, unnest(indkey::smallint[]) WITH ORDINALITY k (attnum, place) JOIN pg_attribute USING (attnum)
 			WHERE indrelid = t.oid AND attrelid = t.oid AND place <= indnkeyatts
-				AND CASE relreplident WHEN 'i' THEN indisreplident ELSE indisprimary END) identity (key)
+				AND CASE relreplident WHEN 'i' THEN indisreplident ELSE indisprimary END) identity (key),
+		LATERAL (SELECT min(c.oid::regclass::text) FROM pg_class c JOIN pg_index ON indrelid = c.oid
+			WHERE c.oid = ANY (part_ids) AND c.relkind = 'r' AND CASE c.relreplident WHEN 'i' THEN indisreplident WHEN 'd' THEN indisprimary END
+				AND NOT key <@ ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY ((indkey::smallint[])[:indnkeyatts - 1])))
+			stray (unkeyed)
 	WHERE pubname = {0})
 SELECT jsonb_build_object('publication', concat_ws(' ', p.oid, p.xmin, pubname), 'tables', (SELECT jsonb_agg(json ORDER BY shown) FROM described),
 		'timeline', left(pg_walfile_name(pg_current_wal_lsn()), 8)),
@@ -216,8 +228,19 @@ std::vector<std::string> Publisher::warnings()
 SlotState Publisher::look_at(const std::string &slot)
 {
 	const postgres::Result row = ask(fmt::format(kSlotState, postgres::quote_literal(slot)));
-	return {std::stoull(row.text(0, 0)), row.text(0, 1) == "t", row.text(0, 2) == "t",
+	return {std::stoull(row.text(0, 0)), row.text(0, 4), row.text(0, 1) == "t", row.text(0, 2) == "t",
 			row.is_null(0, 3) ? std::nullopt : std::optional<uint64_t>(std::stoull(row.text(0, 3)))};
+}
+
+/* A managed service may refuse these functions. */
+Lsn Publisher::position_at_start()
+{
+	try {
+		return std::stoull(ask(kPositionAtStart).text(0, 0));
+	} catch (const postgres::SqlError &error) {
+		spdlog::debug("the source does not tell where it has started: {}", error.what());
+		return 0;
+	}
 }
 
 /* The sender of a subscription that was just dropped takes a moment to end. */

@@ -19,7 +19,8 @@ using Lsn = uint64_t;
 postgres::ConnectionOptions source_options(const config::SourceSettings &settings);
 
 struct SlotState {
-	Lsn position = 0; /* up to which the source has flushed its WAL */
+	Lsn position = 0;    /* up to which the source has flushed its WAL */
+	std::string started; /* it changes with each start of the source */
 	bool exists = false, is_usable = false;
 	std::optional<uint64_t> retained_bytes;
 };
@@ -41,6 +42,7 @@ public:
 	std::vector<std::string> warnings();
 
 	SlotState look_at(const std::string &slot);
+	Lsn position_at_start();                 /* 0 if the source cannot tell any more */
 	void drop_slot(const std::string &slot); /* if it exists */
 
 	/* It waits at most a second for a migration, and then throws a lock failure (postgres/retry_on_lock.h). */

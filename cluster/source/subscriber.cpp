@@ -235,9 +235,22 @@ void Subscriber::note_copying(const std::string &problem)
 	update("is_copying = true, " + problem_assignment(problem));
 }
 
-void Subscriber::note_retained(std::optional<uint64_t> bytes)
+SlotState Subscriber::last_seen()
 {
-	update("retained_bytes = " + (bytes ? std::to_string(*bytes) : "NULL"));
+	const postgres::Result row = run("SELECT seen_position, seen_start FROM qdrant_storage.source");
+	SlotState state;
+	if (row.rows() > 0) {
+		state.position = std::stoull(row.text(0, 0));
+		state.started = row.text(0, 1);
+	}
+	return state;
+}
+
+void Subscriber::note_seen(const SlotState &state)
+{
+	update(fmt::format("seen_position = {}, seen_start = {}, retained_bytes = {}", state.position,
+					   quote_literal(state.started),
+					   state.retained_bytes ? std::to_string(*state.retained_bytes) : "NULL"));
 }
 
 void Subscriber::note_level(std::chrono::duration<double> age)

@@ -79,7 +79,8 @@ public:
 	Migration follow(const Publication &publication);
 
 	void note_copying(const std::string &problem);
-	void note_retained(std::optional<uint64_t> bytes);
+	SlotState last_seen(); /* only its position and its start */
+	void note_seen(const SlotState &state);
 	void note_level(std::chrono::duration<double> age);
 
 private:

@@ -20,6 +20,8 @@ CREATE TABLE IF NOT EXISTS qdrant_storage.source (
 	fresh_for interval NOT NULL, -- a younger level_at counts as no lag
 	max_lag interval NOT NULL,
 	retained_bytes bigint, -- of WAL, by the slot
+	seen_position numeric NOT NULL DEFAULT 0, -- in the source's WAL, at the last poll
+	seen_start text NOT NULL DEFAULT '', -- of the source's server, at that poll
 	is_awaited boolean NOT NULL DEFAULT false, -- somebody wants a look before the next poll
 	request text CHECK (request IN ('resync', 'leave')),
 	asked bigint NOT NULL DEFAULT 0, -- the number of the last request

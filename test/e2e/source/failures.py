@@ -7,7 +7,7 @@ from pathlib import Path
 
 import psycopg
 import pytest
-from managed import PASSWORD, QUICK, problem_with, require_equal
+from managed import PASSWORD, QUICK, catch_up, problem_with, require_equal, resyncs
 from migrations import attached, search
 from peers import wait_until
 from session import Session
@@ -44,6 +44,13 @@ FAULTS = {
         "CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE q PARTITION OF p DEFAULT; ALTER PUBLICATION search ADD TABLE p",
         "DROP TABLE p",
         "publish_via_partition_root",
+    ),
+    "identity": (
+        """CREATE TABLE p (id int PRIMARY KEY, n int NOT NULL) PARTITION BY LIST (id); CREATE TABLE q PARTITION OF p DEFAULT;
+        CREATE UNIQUE INDEX i ON p (id, n); ALTER TABLE p REPLICA IDENTITY USING INDEX i; GRANT SELECT ON p TO reader;
+        ALTER PUBLICATION search ADD TABLE p; ALTER PUBLICATION search SET (publish_via_partition_root = true)""",
+        "ALTER TABLE q REPLICA IDENTITY FULL",
+        "ALTER TABLE public.q REPLICA IDENTITY FULL",
     ),
 }
 
@@ -92,6 +99,21 @@ def test_a_wrong_wal_level_stalls_visibly(source, node, sql):
     require_equal(source, node)
     attached(node)
     same(sql("SELECT state, lag = '0', problem FROM qdrant_admin.source_tables"), [("following", True, None)])
+
+
+def test_only_a_restart_that_has_lost_changes_needs_a_resync(source, node, app):
+    before = resyncs(node)
+    for stop in (source.crash, source.stop, source.stop):
+        source.app()("UPDATE posts SET views = views + 1")
+        catch_up(node)
+        stop()
+        source.start()
+        require_equal(source, node)
+    same(resyncs(node), before)
+    source.restore_disk("DELETE FROM posts WHERE id <= 3", lambda: (catch_up(node), node.stop()))
+    source.app()("INSERT INTO posts (id) VALUES (101); CREATE TABLE more_wal AS SELECT generate_series(1, 10000)")
+    node.start()
+    require_equal(source, node)
 
 
 def test_a_new_password_needs_no_restart_and_is_never_shown(source, node, app, sql):

@@ -65,11 +65,19 @@ def migration(app, draw):
     new, numbers, others = next(NAMES), [name for (name,) in app(NUMBERS)], [name for (name,) in app(OTHERS)]
     unnamed = draw.choice(("narrow", "wide"))
     away, back = draw.choice((("UNLOGGED", "LOGGED"), ("SCHEMA public", "SCHEMA whole")))
+    undo = draw.choice((f"DROP c{new}", f"RENAME c{new} TO x{new}"))
     choices = [
         [f"ALTER TABLE posts ADD c{new} int"],
         [f"ALTER TABLE posts ADD c{new} int DEFAULT 7", f"ALTER TABLE posts ALTER c{new} DROP DEFAULT"],
         [f"ALTER TABLE posts ADD c{new} int DEFAULT random() * 100"],
         [f"ALTER TABLE posts ADD x{new} int", f"UPDATE posts SET x{new} = 1", f"ALTER TABLE posts DROP x{new}"],
+        [
+            f"ALTER TABLE posts ADD c{new} int; UPDATE posts SET c{new} = 1; ALTER TABLE posts {undo}; ALTER TABLE posts ADD c{new} int"
+        ],
+        [
+            f"ALTER TYPE mood ADD VALUE 'draft {new}'",
+            f"UPDATE posts SET mood = 'draft {new}' WHERE id % 10 = 0; ALTER TYPE mood RENAME VALUE 'draft {new}' TO 'mood {new}'",
+        ],
         [f"ALTER TABLE posts ALTER id TYPE {draw.choice(('int', 'bigint'))}"],
         [
             f"ALTER TYPE mood RENAME VALUE '{draw.choice(app.one('SELECT enum_range(NULL::mood)::text[]'))}' TO 'mood {new}'"
@@ -139,9 +147,15 @@ def crash_own_server(node):
     node.wait_ready()
 
 
+def try_to_catch_up(node):
+    """A resync may wait for a request."""
+    with contextlib.suppress(psycopg.errors.SystemError):
+        Session(node)("CALL qdrant_admin.wait_for_source('5 s')")
+
+
 def disturb(source, node, draw):
     senders = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'reader'"
-    event = draw.choice(("node", "own server", "source", "sessions", "slot", "failover", "absence"))
+    event = draw.choice(("node", "own server", "source", "sessions", "slot", "failover", "absence", "restore"))
     if event in ("node", "absence"):
         node.kill()
         for _ in range(3 * (event == "absence")):
@@ -152,6 +166,8 @@ def disturb(source, node, draw):
     elif event == "source":
         source.crash()
         source.start()
+    elif event == "restore":
+        source.restore_disk("UPDATE posts SET body = 'lost' WHERE id % 10 = 0", lambda: try_to_catch_up(node))
     elif event == "sessions":
         source.admin()(senders)
     elif event == "slot":

@@ -66,6 +66,9 @@ class Source:
         self.admin()("ALTER SYSTEM SET ssl = on")
         self.admin()("SELECT pg_reload_conf()")
 
+    def stop(self):
+        self._control("stop", self.directory, "fast")
+
     def crash(self):
         self._control("stop", self.directory, "immediate")
 
@@ -78,6 +81,19 @@ class Source:
         self.directory = standby
         self.start()
         self.admin()("SELECT pg_promote()")
+
+    def restore_disk(self, lost_statement, wait):
+        """As from a snapshot of its volume, which keeps the timeline and the slot."""
+        data, copy = self.directory / "data", self.directory / "snapshot"
+        self.stop()
+        subprocess.run(["cp", "-a", data, copy], check=True)
+        self.start()
+        self.app()(lost_statement)
+        wait()
+        self.crash()
+        shutil.rmtree(data)
+        copy.rename(data)
+        self.start()
 
     @property
     def conninfo(self):

@@ -150,6 +150,45 @@ def test_harmless_changes_need_no_resync(source, node, app):
     same(resyncs(node), before)
 
 
+def test_foreign_keys_of_local_tables_act_on_the_sources_changes(source, node, app, sql):
+    sql("BEGIN; CREATE TABLE chunks (id int PRIMARY KEY, post int REFERENCES posts ON DELETE CASCADE)")
+    sql("CREATE TABLE marks (chunk int REFERENCES chunks ON DELETE SET NULL)")
+    sql("INSERT INTO chunks SELECT id, id FROM posts UNION ALL SELECT 0, NULL; INSERT INTO marks SELECT id FROM chunks")
+    sql("SET LOCAL session_replication_role = replica; DELETE FROM posts WHERE id = 1; COMMIT")  # before the next poll
+    app("DELETE FROM posts WHERE id = 1")
+    catch_up(node)
+    for statement in ("DELETE FROM posts WHERE id = 2", "UPDATE posts SET id = 200 WHERE id = 3"):
+        app(statement)
+        require_equal(source, node)
+    same(sql("SELECT id FROM chunks WHERE id <= 4 ORDER BY id"), [(0,), (4,)])
+    same(sql.one("SELECT count(*) FROM marks WHERE chunk IS NULL"), 3)
+
+
+def test_a_foreign_key_runs_no_other_roles_trigger_as_a_superuser(source, node, app, sql):
+    sql(
+        "CREATE ROLE referrer; CREATE TABLE own (post int REFERENCES posts ON DELETE CASCADE); ALTER TABLE own OWNER TO referrer"
+    )
+    catch_up(node)
+    same(sql("SELECT DISTINCT tgenabled FROM pg_trigger WHERE tgconstrrelid = 'own'::regclass"), [("O",)])
+
+
+def test_names_that_no_poll_has_seen_leave_no_wrong_values(source, node, app):
+    app("DROP TYPE IF EXISTS stage; CREATE TYPE stage AS ENUM (); ALTER TABLE posts ADD stage stage")
+    for statements in (
+        ["ALTER TABLE posts ADD a int; UPDATE posts SET a = 1; ALTER TABLE posts DROP a; ALTER TABLE posts ADD a int"],
+        [
+            "ALTER TABLE posts ADD b int; UPDATE posts SET b = 1; ALTER TABLE posts RENAME b TO c; ALTER TABLE posts ADD b int"
+        ],
+        ["ALTER TYPE stage ADD VALUE 'x'", "UPDATE posts SET stage = 'x'", "ALTER TYPE stage RENAME VALUE 'x' TO 'y'"],
+    ):
+        catch_up(node)
+        node.stop()
+        for statement in statements:
+            app(statement)
+        node.start()
+        require_equal(source, node, statements)
+
+
 def test_a_resync_rewrites_and_embeds_only_what_differs(source, node, service, app, sql):
     sql(f"ALTER TABLE posts ADD embedding vector({DIMENSIONS})")
     embed(sql, "posts")
