@@ -35,10 +35,11 @@ FROM ({}) AS shard, LATERAL (SELECT is_index, pg_relation_size(file) AS size, {}
 	UNION ALL SELECT indexrelid, true FROM pg_index WHERE indrelid IN (shard.oid, toast) AND indisvalid
 ) AS files (file, is_index) WHERE file <> 0 OFFSET 0) AS measured GROUP BY collection, shard.oid)";
 
-/* A crash loses the counts of dead rows, and ANALYZE estimates them anew. */
+/* A crash loses the counts of dead rows, and ANALYZE estimates them anew. An autovacuum that began before a deletion
+ * loses those of the TOAST table. So that table comes first, and the shard stays due until both are done. */
 constexpr std::string_view kDueCommands = R"(
-SELECT collection, format('%s (SKIP_LOCKED) %s', CASE WHEN has_dead THEN 'VACUUM' ELSE 'ANALYZE' END, oid::regclass)
-	|| CASE WHEN has_dead THEN '' ELSE ' (version)' END
+SELECT collection, CASE WHEN has_dead THEN 'VACUUM (PROCESS_TOAST false) ' || concat_ws(', ', nullif(toast, 0)::regclass, oid::regclass)
+	ELSE format('ANALYZE (SKIP_LOCKED) %s (version)', oid::regclass) END
 FROM ({}) AS shard, LATERAL (SELECT bool_or(100 * pg_stat_get_dead_tuples(file) > pg_stat_get_live_tuples(file))
 	FROM unnest(ARRAY[oid, toast]) AS file WHERE file = oid OR pg_stat_get_live_tuples(file) > 0) AS counts (has_dead)
 WHERE has_dead OR pg_stat_get_tuples_inserted(oid) + pg_stat_get_analyze_count(oid) = 0 AND pg_relation_size(oid) > 0)";
@@ -132,7 +133,7 @@ void ReusableSpace::run_yielding(const std::string &sql, Connection &observer)
 	worker.configure({{"vacuum_cost_delay", "2"},
 					  {"vacuum_cost_limit", "2000"},
 					  {"max_parallel_maintenance_workers", "0"},
-					  {"lock_timeout", "1s"}});
+					  {"lock_timeout", "2s"}}); /* autovacuum gives way after one */
 	const std::string waiters = fmt::format(
 		"SELECT FROM pg_locks WHERE NOT granted AND locktype = 'relation' AND {} = ANY (pg_blocking_pids(pid))",
 		worker.backend());

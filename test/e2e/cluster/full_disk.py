@@ -453,6 +453,31 @@ def test_deleting_points_ends_the_refusals(cluster, peers, has_quota, rounds):
     deletions_make_room(nodes, "configured limit" if has_quota else "disk is almost full", rounds)
 
 
+def test_deleting_points_ends_the_refusals_while_another_vacuum_has_their_values(cluster):
+    """That vacuum has begun before the deletion. At its end, it sets the count of dead rows to zero."""
+    node = on_disk(cluster.single({"postgres.settings.autovacuum": "off"}), 128).start()
+    create(node, "large", shard_number=1, hnsw_config={"m": 0})
+    draw = random.Random(1)
+
+    def is_written(batch):
+        points = [{"id": 50 * batch + n, "vector": {}, "payload": {"t": draw.randbytes(5000).hex()}} for n in range(50)]
+        return node.request("PUT", "/collections/large/points?wait=true", {"points": points}).status == 200
+
+    batches = next(itertools.filterfalse(is_written, itertools.count()))
+    toast = node.psql("SELECT reltoastrelid::regclass FROM pg_class WHERE relname = 'c1_s0'")
+    slow = os.environ | {"PGOPTIONS": "-c vacuum_cost_delay=100 -c vacuum_cost_limit=1"}
+    with subprocess.Popen([f"{os.environ['STAGE_BIN']}/psql", "-Xqc", f"VACUUM {toast}", node.conninfo], env=slow):
+        vacuums = f"FROM pg_stat_progress_vacuum WHERE relid = '{toast}'::regclass"
+        wait_until(lambda: node.psql(f"SELECT pid {vacuums}"), "the other vacuum")
+        node.post("/collections/large/points/delete?wait=true", {"points": list(range(25 * batches))})
+        attempts = """SELECT 1 FROM pg_stat_all_tables WHERE relname = 'c1_s0' AND vacuum_count > 0 AND n_dead_tup = 0
+            AND n_tup_del > 0 UNION SELECT 1 FROM pg_locks WHERE NOT granted"""
+        wait_until(lambda: node.psql(attempts), "an attempt to vacuum")
+        node.psql(f"SELECT pg_stat_reset_single_table_counters(relid), pg_cancel_backend(pid) {vacuums}")
+    wait_until(lambda: node.psql(f"SELECT relation_free_bytes('{toast}') > {4 * MB}") == "t", "the room of the values")
+    wait_until(lambda: is_written(batches), "room for new points")
+
+
 def random_texts(node, shards):
     """Creates the collection "texts", and returns a function that tries to write a batch."""
     draw, points = random.Random(int(os.environ.get("SEED", "1"))), "/collections/texts/points"
