@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # text_search.test.sh: BM25 by an inverted index equals a plain computation, in random searches.
-# SEED, from -1 to 1, chooses other texts and queries.
+# SEED, a whole number, chooses other texts and queries.
 . "$(dirname "$0")/inverted/lib.sh"
 
 server_start main fsync=off
 must -f "$repo/test/server/text_search/cases.sql" "ANALYZE docs"
-seed="SELECT setseed(${SEED:-0.43})"
+seed="SELECT setseed(0.${SEED:-43})"
 indexes="SET maintenance_work_mem = '1MB'; CREATE INDEX ON docs (tenant);
 	CREATE INDEX docs_body ON docs USING inverted (body) WITH (pending_limit = 100000);
 	CREATE INDEX docs_parts ON docs USING inverted (parts) WITH (pending_limit = 100000)"

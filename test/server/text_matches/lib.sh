@@ -1,9 +1,9 @@
 # lib.sh: the table and the comparison that the suites text_matches and text_released share.
-# SEED, from -1 to 1, chooses other texts and queries.
+# SEED, a whole number, chooses other texts and queries.
 # shellcheck shell=bash source=test/server/inverted/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../inverted/lib.sh"
 
-seeded() { sql "DO 'BEGIN PERFORM setseed(${SEED:-0.64} / ($tap_cases + 1.0)); END'; $1"; }
+seeded() { sql "DO 'BEGIN PERFORM setseed(0.${SEED:-64} / ($tap_cases + 1.0)); END'; $1"; }
 merge="SELECT inverted_merge(i) FROM leaves() i"
 
 # load_docs: two segments and pending rows in each index.
