@@ -115,7 +115,15 @@ SELECT is(search_of('SELECT id FROM chunk WHERE document = 2 ORDER BY 1 - (v <=>
 	'a narrow filter needs no scan for them');
 SELECT is(count(*) || ' ' || count(DISTINCT id), '4003 4003', 'reading to the end gives each row once')
 FROM (SELECT id FROM chunk JOIN (VALUES (0), (1)) parity (bit) ON id % 2 + bit = 1 ORDER BY 1 - (v <=> q()) DESC LIMIT 5000) all_rows;
+-- One of them makes a search for groups read all rows, and a search for ranks reads all that tie.
+SELECT cmp_ok(pairs_compared($$SELECT d.id FROM chunk JOIN document d ON d.id + 0 = document GROUP BY 1
+	ORDER BY max(1 - (v <=> q())) DESC LIMIT 1$$), '<', 200000.0, 'a NULL makes no loop over all pairs');
+INSERT INTO chunk SELECT 5000 + i, i FROM generate_series(1, 400) i;
+ANALYZE chunk;
+SELECT cmp_ok(pairs_compared($$SELECT * FROM (SELECT id, row_number() OVER (ORDER BY 1 - (v <=> q()) DESC) AS n
+	FROM chunk JOIN done ON item = id % 1000) ranked WHERE n <= 1$$), '<', 200000.0, 'nor do many that tie');
 DELETE FROM chunk WHERE v IS NULL;
+ANALYZE chunk;
 
 SET enable_sort = off;
 SET jit = off;

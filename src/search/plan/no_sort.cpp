@@ -10,6 +10,7 @@ extern "C" {
 #include "optimizer/cost.h"
 #include "optimizer/optimizer.h"
 #include "optimizer/pathnode.h"
+#include "utils/selfuncs.h"
 }
 
 #include "search/plan/cutoff.h"
@@ -105,13 +106,27 @@ double hedge(double guess, double worst)
 	return std::sqrt(guess * std::max(guess, worst));
 }
 
+/* The share of a search's rows that its NULLs force a cutoff to read. They all tie. One is enough to make it read all
+ * rows of groups, and no statistics can rule that one out. */
+double share_read_for_nulls(PlannerInfo *root, const SearchGoal &goal)
+{
+	const Cutoff *cutoff = cutoff_of(root);
+	if (cutoff == nullptr || cutoff->key == nullptr || !may_begin_with_nulls(root, goal))
+		return 0;
+	const IndexOptInfo *index = goal.form.index;
+	auto *vector = reinterpret_cast<Node *>(linitial_node(TargetEntry, index->indextlist)->expr);
+	return cutoff->groups != NIL
+			   ? 1
+			   : nulltestsel(root, IS_NULL, vector, static_cast<int>(index->rel->relid), JOIN_INNER, nullptr);
+}
+
 /* The searches that give a path its order, and the nested loops above them. */
 struct OrderedInput {
 	double rows = 0;      /* of their paths; 0 if there are none */
 	double passing = 0;   /* their filters and lists of keys, as estimated */
 	Cost loops = 0;       /* for each row, of the joins that cannot look its partners up */
 	Cost worst_loops = 0; /* if the other sides keep all rows that they read */
-	const IndexOptInfo *index = nullptr;
+	const SearchGoal *goal = nullptr;
 	bool has_no_rival = false;
 
 	void add(const Path *path)
@@ -137,8 +152,8 @@ struct OrderedInput {
 				share *= lfirst_node(RestrictInfo, cell)->norm_selec;
 			rows += path->rows;
 			passing += share * (path->param_info != nullptr ? path->param_info->ppi_rows : path->parent->rows);
-			index = index_of_path(path);
-			has_no_rival |= goal_of_path(path).has_no_rival;
+			goal = &goal_of_path(path);
+			has_no_rival |= goal->has_no_rival;
 		}
 	}
 
@@ -155,7 +170,9 @@ struct OrderedInput {
 		const Cost loop = hedge(loops, worst_loops);
 		const Cost looping = is_counted ? std::max(read, std::min(rows_wanted(root), rows)) * loop
 										: hedge(read * loop, rows * worst_loops);
-		const Cost waste = (read - wanted) * kOperatorsPerLateRow * cpu_operator_cost + looping;
+		const Cost waste = (read - wanted) * kOperatorsPerLateRow * cpu_operator_cost + looping +
+						   share_read_for_nulls(root, *goal) * passing * loop;
+		const IndexOptInfo *index = goal->form.index;
 		/* A score of a text or a multivector costs about as much as a page. */
 		return waste > std::max(unordered, has_no_rival ? kOperatorsOfFewSearches * cpu_operator_cost : 0) &&
 			   waste > unordered +

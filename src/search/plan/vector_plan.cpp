@@ -442,6 +442,12 @@ const FilterPaths &filter_of_path(const Path *path)
 	return *static_cast<const FilterPaths *>(lthird(reinterpret_cast<const CustomPath *>(path)->custom_private));
 }
 
+bool may_begin_with_nulls(const PlannerInfo *root, const SearchGoal &goal)
+{
+	const RelOptInfo *rel = goal.form.index->rel;
+	return (unindexed_that_matter(rel, root->simple_rte_array[rel->relid], goal) & candidates::kNullRows) != 0;
+}
+
 IndexOptInfo *index_of_path(const Path *path)
 {
 	return goal_of_path(path).form.index;

@@ -18,4 +18,7 @@ SearchGoal &goal_of_path(const Path *path);
 const FilterPaths &filter_of_path(const Path *path);
 IndexOptInfo *index_of_path(const Path *path);
 
+/* Whether the search may begin with rows that have no vector. */
+bool may_begin_with_nulls(const PlannerInfo *root, const SearchGoal &goal);
+
 } /* namespace vecext::search */
