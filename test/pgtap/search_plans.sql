@@ -116,12 +116,17 @@ SELECT is(search_of('SELECT id FROM chunk WHERE document = 2 ORDER BY 1 - (v <=>
 SELECT is(count(*) || ' ' || count(DISTINCT id), '4003 4003', 'reading to the end gives each row once')
 FROM (SELECT id FROM chunk JOIN (VALUES (0), (1)) parity (bit) ON id % 2 + bit = 1 ORDER BY 1 - (v <=> q()) DESC LIMIT 5000) all_rows;
 -- One of them makes a search for groups read all rows, and a search for ranks reads all that tie.
+CREATE TABLE few AS SELECT generate_series(0, 49) AS part;
+ANALYZE few;
+SELECT isnt(search_of($$SELECT document FROM chunk LEFT JOIN few ON part = id % 50 GROUP BY 1
+	ORDER BY max(1 - (v <=> q())) DESC LIMIT 5$$), NULL, 'a short loop keeps its search');
 SELECT cmp_ok(pairs_compared($$SELECT d.id FROM chunk JOIN document d ON d.id + 0 = document GROUP BY 1
 	ORDER BY max(1 - (v <=> q())) DESC LIMIT 1$$), '<', 200000.0, 'a NULL makes no loop over all pairs');
 INSERT INTO chunk SELECT 5000 + i, i FROM generate_series(1, 400) i;
 ANALYZE chunk;
 SELECT cmp_ok(pairs_compared($$SELECT * FROM (SELECT id, row_number() OVER (ORDER BY 1 - (v <=> q()) DESC) AS n
-	FROM chunk JOIN done ON item = id % 1000) ranked WHERE n <= 1$$), '<', 200000.0, 'nor do many that tie');
+	FROM chunk JOIN done ON $$ || joined || ') ranked WHERE n <= 1'), '<', 200000.0, 'nor do many that tie, by ' || joined)
+FROM unnest(ARRAY['item = id % 1000', 'item::text = document::text']) joined;
 DELETE FROM chunk WHERE v IS NULL;
 ANALYZE chunk;
 

@@ -106,18 +106,14 @@ double hedge(double guess, double worst)
 	return std::sqrt(guess * std::max(guess, worst));
 }
 
-/* The share of a search's rows that its NULLs force a cutoff to read. They all tie. One is enough to make it read all
- * rows of groups, and no statistics can rule that one out. */
-double share_read_for_nulls(PlannerInfo *root, const SearchGoal &goal)
+/* Of the rows of a search, if they come first. */
+double share_of_nulls(PlannerInfo *root, const SearchGoal &goal)
 {
-	const Cutoff *cutoff = cutoff_of(root);
-	if (cutoff == nullptr || cutoff->key == nullptr || !may_begin_with_nulls(root, goal))
+	if (!may_begin_with_nulls(root, goal))
 		return 0;
 	const IndexOptInfo *index = goal.form.index;
 	auto *vector = reinterpret_cast<Node *>(linitial_node(TargetEntry, index->indextlist)->expr);
-	return cutoff->groups != NIL
-			   ? 1
-			   : nulltestsel(root, IS_NULL, vector, static_cast<int>(index->rel->relid), JOIN_INNER, nullptr);
+	return nulltestsel(root, IS_NULL, vector, static_cast<int>(index->rel->relid), JOIN_INNER, nullptr);
 }
 
 /* The searches that give a path its order, and the nested loops above them. */
@@ -168,15 +164,20 @@ struct OrderedInput {
 		const double read = std::clamp(passing * wanted / std::max(joined, 1.0), wanted, passing);
 		const bool is_counted = rows_wanted(root) > 0 && (cutoff == nullptr || cutoff->groups == NIL);
 		const Cost loop = hedge(loops, worst_loops);
-		const Cost looping = is_counted ? std::max(read, std::min(rows_wanted(root), rows)) * loop
-										: hedge(read * loop, rows * worst_loops);
-		const Cost waste = (read - wanted) * kOperatorsPerLateRow * cpu_operator_cost + looping +
-						   share_read_for_nulls(root, *goal) * passing * loop;
+		Cost looping = is_counted ? std::max(read, std::min(rows_wanted(root), rows)) * loop
+								  : hedge(read * loop, rows * worst_loops);
+		/* If NULL or NaN can come first, no guess of many partners ends the loops early. One such row brings the worst
+		 * case to groups, and statistics rarely show it. */
+		const bool may_tie = cutoff != nullptr && cutoff->key != nullptr && (cutoff->nulls_first || cutoff->nan_first);
+		if (may_tie)
+			looping = cutoff->groups != NIL ? hedge(looping, rows * worst_loops)
+											: looping + share_of_nulls(root, *goal) * passing * loop;
+		const Cost waste = (read - wanted) * kOperatorsPerLateRow * cpu_operator_cost + looping;
 		const IndexOptInfo *index = goal->form.index;
 		/* A score of a text or a multivector costs about as much as a page. */
+		const Cost distance = is_graph_or_lists(index) ? uncounted_distance_cost(root, index) : seq_page_cost;
 		return waste > std::max(unordered, has_no_rival ? kOperatorsOfFewSearches * cpu_operator_cost : 0) &&
-			   waste > unordered +
-						   joined * (is_graph_or_lists(index) ? uncounted_distance_cost(root, index) : seq_page_cost);
+			   waste > unordered + (may_tie ? std::min(joined, passing) : joined) * distance;
 	}
 };
 
