@@ -12,6 +12,7 @@ namespace vecext::source {
 namespace {
 
 constexpr std::chrono::milliseconds kLookForOrders{250}, kWaitForLevel{500};
+constexpr std::chrono::minutes kLongestRestart{2};
 constexpr unsigned kQuietPolls = 12;   /* a minute by default */
 constexpr unsigned kMostPolls = 720;   /* between two failing resyncs: an hour */
 constexpr uint64_t kErrorsOfStuck = 3; /* a new column causes one or two before it is added here */
@@ -125,8 +126,10 @@ std::string Follower::follow(const Orders &orders)
 	}
 	const Migration migration = follow_migration(publication);
 	if (migration.due.empty()) {
-		const std::string problem = measure_lag({now, slot.position});
-		return problem.empty() ? publication.fault : problem;
+		std::string problem = measure_lag({now, slot.position});
+		if (!problem.empty())
+			return problem;
+		return publication.fault.empty() ? subscriber_->local_fault() : publication.fault;
 	}
 	if (!publication.fault.empty())
 		return publication.fault;
@@ -160,13 +163,17 @@ void Follower::check_subscription(const std::string &slot, SlotState state)
 		subscriber_->set_conninfo(source_conninfo_);
 	}
 	subscriber_->note_seen(state);
+	in_sight_until_ = Clock::now() + kLongestRestart;
 }
 
-/* A restored disk keeps its timeline and our slot, and soon has as much WAL as before. */
+/* A restored disk keeps its timeline and our slot, and soon has as much WAL as before. The source knows only its last
+ * start. So after a long gap, a second start could hide a restore. */
 bool Follower::may_have_lost_changes(const SlotState &state)
 {
 	const SlotState last = subscriber_->last_seen();
-	return (state.started == last.started ? state.position : publisher().position_at_start()) < last.position;
+	if (state.started == last.started)
+		return state.position < last.position;
+	return Clock::now() > in_sight_until_ || publisher().position_at_start() < last.position;
 }
 
 bool Follower::is_stuck(const SubscriptionState &subscription)

@@ -48,7 +48,7 @@ private:
 	std::vector<std::string> warnings_;
 	std::string problem_;
 
-	Clock::time_point next_poll_, quiet_at_, retry_at_;
+	Clock::time_point next_poll_, quiet_at_, retry_at_, in_sight_until_;
 	unsigned failures_ = 0; /* of resyncs that had copied rows, in a row */
 	std::string failure_;
 	std::deque<Position> unconfirmed_;

@@ -32,6 +32,15 @@ FROM pg_subscription s, LATERAL (SELECT max(received_lsn), max(latest_end_lsn) F
 	worker (received, latest)
 WHERE subname = 'vecext_source' AND subdbid = (SELECT oid FROM pg_database WHERE datname = current_database()))sql";
 
+/* A replica's session skips the triggers of foreign keys. Enabling them would run other roles' triggers as a superuser,
+ * and would let the deletions of a resync take local rows with them. */
+constexpr char kSkippedForeignKey[] = R"sql(
+WITH followed AS (SELECT to_regclass(format('%I.%I', schema_name, table_name))::oid FROM qdrant_storage.followed_tables WHERE is_published)
+SELECT coalesce(min(format('the foreign key %I of %s ignores the source''s changes, so a dump may not restore. Drop it, and use a'
+	' trigger with ENABLE ALWAYS on %s.', conname, conrelid::regclass, confrelid::regclass)), '')
+FROM pg_trigger JOIN pg_constraint k ON (k.oid, confrelid) = (tgconstraint, tgrelid)
+WHERE tgrelid IN (TABLE followed) AND conrelid NOT IN (TABLE followed) AND conparentid = 0 AND tgenabled = 'O')sql";
+
 constexpr char kSubscribedDatabases[] = R"sql(
 SELECT datname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE subname = 'vecext_source')sql";
 
@@ -228,6 +237,11 @@ Migration Subscriber::follow(const Publication &publication)
 	if (!row.is_null(0, 2))
 		spdlog::warn("the source does not publish these generated columns: {}", row.text(0, 2));
 	return {row.text(0, 0), row.text(0, 1) == "t"};
+}
+
+std::string Subscriber::local_fault()
+{
+	return run(kSkippedForeignKey).text(0, 0);
 }
 
 void Subscriber::note_copying(const std::string &problem)

@@ -78,6 +78,9 @@ public:
 	/* Creates and renames tables and columns. It loses no data. */
 	Migration follow(const Publication &publication);
 
+	/* Why local tables do not keep up with the followed ones, or "". */
+	std::string local_fault();
+
 	void note_copying(const std::string &problem);
 	SlotState last_seen(); /* only its position and its start */
 	void note_seen(const SlotState &state);

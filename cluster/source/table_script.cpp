@@ -180,35 +180,6 @@ LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 				ELSE a - '{revision,has_default}'::text[] IS DISTINCT FROM b - '{revision,has_default}'::text[] END)
 $$;
 
--- A replica's session skips the triggers of foreign keys, so local rows would outlive the rows that they refer to.
--- A cascade runs a table's triggers as the subscription's owner. So only the tables of superusers get one.
-CREATE OR REPLACE FUNCTION qdrant_storage.enable_local_keys() RETURNS void LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
-DECLARE
-	step text;
-BEGIN
-	FOR step IN WITH RECURSIVE followed (id) AS (
-			SELECT to_regclass(format('%I.%I', schema_name, table_name))::oid FROM qdrant_storage.followed_tables WHERE is_published),
-		keys AS (SELECT k.*, relkind FROM pg_constraint k JOIN pg_class c ON c.oid = conrelid JOIN pg_roles r ON r.oid = relowner
-			WHERE contype = 'f' AND rolsuper AND conrelid NOT IN (TABLE followed)),
-		reached (id) AS (TABLE followed UNION SELECT conrelid FROM reached JOIN keys ON confrelid = id),
-		skipped AS (SELECT k.*, tgname FROM reached JOIN keys k ON confrelid = id
-			JOIN pg_trigger ON (tgrelid, tgconstraint, tgenabled) = (id, k.oid, 'O'))
-		SELECT format('ALTER TABLE %s ENABLE ALWAYS TRIGGER %I', confrelid::regclass, tgname) FROM skipped
-		UNION ALL -- the cascades that were missed since the key was made
-		SELECT DISTINCT format('DELETE FROM %s%s c WHERE ROW(%s) IS NOT NULL AND NOT EXISTS (SELECT FROM %s p WHERE %s)',
-			CASE relkind WHEN 'r' THEN 'ONLY ' END, conrelid::regclass, list, confrelid::regclass, matches)
-		FROM skipped, LATERAL (SELECT string_agg(format('c.%I', c.attname), ', '),
-				string_agg(format('p.%I OPERATOR(%s.%s) c.%I', p.attname, oprnamespace::regnamespace, oprname, c.attname), ' AND ')
-			FROM unnest(conkey, confkey, conpfeqop) u (own, other, equality) JOIN pg_operator o ON o.oid = equality
-				JOIN pg_attribute c ON (c.attrelid, c.attnum) = (conrelid, own)
-				JOIN pg_attribute p ON (p.attrelid, p.attnum) = (confrelid, other)) parts (list, matches)
-		WHERE confdeltype = 'c' AND convalidated AND conparentid = 0 AND confrelid IN (TABLE followed)
-		ORDER BY 1
-	LOOP
-		EXECUTE step;
-	END LOOP;
-END $$;
-
 -- `is_migrating` says that the source's tables have changed since the last poll. `generated` names new columns that are left out.
 CREATE OR REPLACE FUNCTION qdrant_storage.follow_source(seen jsonb, OUT due text, OUT is_migrating boolean, OUT generated text)
 LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp SET lock_timeout = '1500ms' AS $$
@@ -234,7 +205,6 @@ BEGIN
 	UPDATE qdrant_storage.followed_tables SET is_published = NOT is_published
 	WHERE is_published <> tables @> jsonb_build_array(jsonb_build_object('schema', schema_name, 'name', table_name));
 	PERFORM qdrant_storage.release_source_tables(false);
-	PERFORM qdrant_storage.enable_local_keys();
 	due := coalesce((SELECT s.due FROM qdrant_storage.source s), CASE
 		WHEN last -> 'timeline' <> seen -> 'timeline' THEN 'the source has failed over or was restored'
 		WHEN last -> 'publication' <> seen -> 'publication' THEN 'the publication has changed'

@@ -47,7 +47,7 @@ FAULTS = {
     ),
     "identity": (
         """CREATE TABLE p (id int PRIMARY KEY, n int NOT NULL) PARTITION BY LIST (id); CREATE TABLE q PARTITION OF p DEFAULT;
-        CREATE UNIQUE INDEX i ON p (id, n); ALTER TABLE p REPLICA IDENTITY USING INDEX i; GRANT SELECT ON p TO reader;
+        CREATE UNIQUE INDEX i ON p (id, n); ALTER TABLE p REPLICA IDENTITY USING INDEX i; GRANT SELECT ON p TO reader, app;
         ALTER PUBLICATION search ADD TABLE p; ALTER PUBLICATION search SET (publish_via_partition_root = true)""",
         "ALTER TABLE q REPLICA IDENTITY FULL",
         "ALTER TABLE public.q REPLICA IDENTITY FULL",
@@ -110,8 +110,12 @@ def test_only_a_restart_that_has_lost_changes_needs_a_resync(source, node, app):
         source.start()
         require_equal(source, node)
     same(resyncs(node), before)
+    source.restore_disk("DELETE FROM posts WHERE id <= 3", lambda: catch_up(node))
+    require_equal(source, node)
     source.restore_disk("DELETE FROM posts WHERE id <= 3", lambda: (catch_up(node), node.stop()))
     source.app()("INSERT INTO posts (id) VALUES (101); CREATE TABLE more_wal AS SELECT generate_series(1, 10000)")
+    source.stop()
+    source.start()
     node.start()
     require_equal(source, node)
 

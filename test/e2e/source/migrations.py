@@ -1,6 +1,7 @@
 """What each kind of migration does to the replica, and what the replica does to the source."""
 
 import contextlib
+import re
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -8,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from managed import catch_up, problem_with, require_equal, resyncs
 from models import DIMENSIONS, embed, require_current
-from peers import wait_until
+from peers import REPO, wait_until
 from session import Session
 from tap import same
 
@@ -150,26 +151,25 @@ def test_harmless_changes_need_no_resync(source, node, app):
     same(resyncs(node), before)
 
 
-def test_foreign_keys_of_local_tables_act_on_the_sources_changes(source, node, app, sql):
-    sql("BEGIN; CREATE TABLE chunks (id int PRIMARY KEY, post int REFERENCES posts ON DELETE CASCADE)")
-    sql("CREATE TABLE marks (chunk int REFERENCES chunks ON DELETE SET NULL)")
-    sql("INSERT INTO chunks SELECT id, id FROM posts UNION ALL SELECT 0, NULL; INSERT INTO marks SELECT id FROM chunks")
-    sql("SET LOCAL session_replication_role = replica; DELETE FROM posts WHERE id = 1; COMMIT")  # before the next poll
-    app("DELETE FROM posts WHERE id = 1")
-    catch_up(node)
-    for statement in ("DELETE FROM posts WHERE id = 2", "UPDATE posts SET id = 200 WHERE id = 3"):
-        app(statement)
-        require_equal(source, node)
-    same(sql("SELECT id FROM chunks WHERE id <= 4 ORDER BY id"), [(0,), (4,)])
-    same(sql.one("SELECT count(*) FROM marks WHERE chunk IS NULL"), 3)
-
-
-def test_a_foreign_key_runs_no_other_roles_trigger_as_a_superuser(source, node, app, sql):
+def test_chunks_follow_their_posts_by_a_trigger_and_a_foreign_key_is_reported(source, node, app, sql):
+    guide = (REPO / "docs/server/embedded-columns.md").read_text()
+    recipe = re.search(r"(CREATE TABLE post_chunks.*?)CALL .*?;(.*?)(UPDATE posts SET body = body)", guide, re.DOTALL)
+    sql(recipe[1] + recipe[2])
+    problem_with(node, "post_chunks_post_id_fkey", "ENABLE ALWAYS")
     sql(
-        "CREATE ROLE referrer; CREATE TABLE own (post int REFERENCES posts ON DELETE CASCADE); ALTER TABLE own OWNER TO referrer"
+        "ALTER TABLE post_chunks DROP CONSTRAINT post_chunks_post_id_fkey; ALTER TABLE posts ENABLE ALWAYS TRIGGER split"
     )
-    catch_up(node)
-    same(sql("SELECT DISTINCT tgenabled FROM pg_trigger WHERE tgconstrrelid = 'own'::regclass"), [("O",)])
+    sql(f"BEGIN; SET LOCAL session_replication_role = replica; {recipe[3]}; COMMIT")
+    for migration in ("", "ALTER TABLE posts ADD n int DEFAULT 1;"):
+        app(f"{migration} DELETE FROM posts WHERE id % 7 = 0; UPDATE posts SET id = id + 101 WHERE id % 7 = 1")
+        app("INSERT INTO posts VALUES (7, 'new'); UPDATE posts SET body = NULL WHERE id = 2")
+        require_equal(source, node)
+        same(
+            sql("SELECT post_id, chunk FROM post_chunks ORDER BY 1"),
+            sql("SELECT id, body FROM posts WHERE body IS NOT NULL ORDER BY 1"),
+        )
+    same(sql("SELECT problem FROM qdrant_admin.source_tables"), [(None,)])
+    sql("DROP FUNCTION split_post CASCADE")
 
 
 def test_names_that_no_poll_has_seen_leave_no_wrong_values(source, node, app):
