@@ -400,7 +400,8 @@ def test_random_small_statements_of_a_user_go_on_after_errors(cluster):
 
     assert "gives up" not in node.log()
     node.psql("DELETE FROM own")
-    node.psql("VACUUM FULL own")
+    # The guard cancels what grows while the WAL of that deletion takes the last room.
+    wait_until(lambda: node.psql("CHECKPOINT") is not None and node.psql("VACUUM FULL own") is not None, "a rewrite")
     wait_until(lambda: node.psql("CHECKPOINT") is not None and shutil.disk_usage(node.storage).free > 40 * MB, "room")
     node.psql(growing[0])
     never_crashed(node)
@@ -542,7 +543,8 @@ def test_deleting_points_brings_back_the_replica_that_was_full_first(cluster, pe
     wait_until(lambda: states(large, "large") == ["Active", "Active"], "the repair")
     tap.same(set(map(int, small.psql("SELECT id FROM qdrant_storage.c1_s0").split())), kept)
     if percent_kept <= 50 and not free_megabytes:
-        create(small, "later", 1)
+        create(small, "later")
+        wait_until(lambda: upsert(small, "later", 0).status == 200, "the room of the repair's WAL")
     never_crashed(small)
 
 
