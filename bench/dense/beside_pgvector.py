@@ -7,8 +7,8 @@ import argparse
 
 from arguments import read_arguments
 from matrices import Matrix
-from systems import ONE_INS, Postgres, Unprepared, encode
-from turns import RECALLS, Searches, Turns, compare
+from systems import ONE_INS, Postgres, Request, Unprepared, encode
+from turns import RECALLS, Searches, Turns, compare, mean
 
 from bench.report.records import record, say
 
@@ -24,6 +24,16 @@ def build(name: str, system: Postgres, options: str, label: str = "") -> None:
     system.run("SET max_parallel_maintenance_workers = 0")  # the time of other processes would not be counted
     record(name, f"{label}build CPU", system.build(options), "s")
     record(name, f"{label}index size", system.megabytes(), "MB")
+
+
+def search_by_default(turns: Turns, ours: Postgres, theirs: Postgres) -> None:
+    """The curve is measured here, as a worker would do it on a server with default settings."""
+    say("searches with default settings")
+    record(OURS, "hnsw_measure CPU", ours.cpu_seconds_of("SELECT hnsw_measure('nearest')"), "s")
+    cells = {(OURS, Request(0)): Unprepared(ours), (PGVECTOR, Request(0)): Unprepared(theirs)}
+    for (name, _), point in turns.in_turns(cells, mean).items():
+        record(name, "defaults, unprepared: recall@10", point.recall)
+        record(name, "defaults, unprepared: CPU per query", point.microseconds, "us")
 
 
 def insert(ours: Postgres, theirs: Postgres, base: Matrix) -> None:
@@ -59,6 +69,7 @@ def measure(base: Matrix, queries: Matrix, options: argparse.Namespace) -> None:
     turns, fewer = (Turns(base, some, options.rounds, sessions) for some in (queries, queries[:FILTERED_QUERIES]))
     unprepared = Searches({name: Unprepared(system) for name, system in systems.items()}, min(RECALLS), "unprepared, ")
     compare(turns, *(Searches(systems, wanted) for wanted in RECALLS), unprepared)
+    search_by_default(turns, ours, theirs)
     if "filters" in parts:
         theirs.run("SET hnsw.iterative_scan = relaxed_order")
         with_sort = systems | {SORT: sort}

@@ -19,9 +19,12 @@ QUERY_CANCELED = b"57014"
 
 
 class Request(NamedTuple):
-    ef: int
+    ef: int  # in SQL, 0 leaves the effort at its default
     k: int = 10
     one_in: int = 1
+
+    def setting(self) -> str:
+        return f"SET hnsw.ef_search = {self.ef or 'DEFAULT'}"
 
 
 class System(Protocol):
@@ -86,7 +89,7 @@ class Postgres(Table):
         return self.repeating("INSERT INTO items (id, v) SELECT -1, avg(v) FROM (VALUES (a.v), (b.v)) two (v)")
 
     def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
-        self.run(f"SET hnsw.ef_search = {request.ef}")
+        self.run(request.setting())
         return self.repeat(self.nearest(where(request.one_in), k=request.k), map(encode, queries))
 
 
@@ -97,7 +100,7 @@ class Unprepared(NamedTuple):
 
     def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
         session, rest = self.session, f"FROM items {where(request.one_in)} ORDER BY 2 LIMIT {request.k}"
-        session.run(f"SET hnsw.ef_search = {request.ef}")
+        session.run(request.setting())
         statements = [f"SELECT id, v {session.operator()} {literal(query)} {rest}" for query in queries]
         start = session.cpu_seconds()
         found = [[row[0] for row in session.connection.execute(sql, prepare=False)] for sql in statements]
@@ -111,7 +114,7 @@ class Lateral(NamedTuple):
 
     def search(self, queries: Matrix, request: Request) -> tuple[float, Ids]:
         session, k = self.session, request.k
-        session.run(f"SET hnsw.ef_search = {request.ef}")
+        session.run(request.setting())
         header = struct.pack(">5I", 1, 0, session.value("SELECT 'vector'::regtype::oid"), len(queries), 1)
         array = header + b"".join(struct.pack(">I", len(value)) + value for value in map(encode, queries))
         nearest = session.nearest(where(request.one_in), "query", k)
