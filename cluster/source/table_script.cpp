@@ -167,17 +167,17 @@ END $$;
 
 -- Whether rows may have changed without a record in the stream. ALTER TYPE ... USING changes both the file and the
 -- column's revision. VACUUM FULL and TRUNCATE change only the file, and SET NOT NULL only the revision.
--- The stream has the names of its time. Of several new columns, one may have had another's name between two polls.
+-- The stream has the names of its time. Of several new or altered columns, one may have had another's name between two polls.
 CREATE OR REPLACE FUNCTION qdrant_storage.has_migrated(old jsonb, new jsonb) RETURNS boolean
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 	SELECT (old - '{columns,file,generated,may_have_gap,query,width}'::text[]) IS DISTINCT FROM (new - '{columns,file,generated,may_have_gap,query,width}'::text[])
 		OR old -> 'file' <> new -> 'file' AND (new -> 'may_have_gap')::boolean
-		OR EXISTS (SELECT FROM jsonb_array_elements(old -> 'columns') a FULL JOIN jsonb_array_elements(new -> 'columns') b
-			ON a -> 'number' = b -> 'number'
-			WHERE old -> 'file' <> new -> 'file' AND a -> 'revision' IS DISTINCT FROM b -> 'revision' OR CASE
-				WHEN a IS NULL THEN (b -> 'has_default')::boolean OR old -> 'generated' ? (b ->> 'number')
-					OR (new -> 'width')::integer > (old -> 'width')::integer + 1
-				ELSE a - '{revision,has_default}'::text[] IS DISTINCT FROM b - '{revision,has_default}'::text[] END)
+		OR (SELECT bool_or(old -> 'file' <> new -> 'file' AND a -> 'revision' IS DISTINCT FROM b -> 'revision' OR CASE
+					WHEN a IS NULL THEN (b -> 'has_default')::boolean OR old -> 'generated' ? (b ->> 'number')
+					ELSE a - '{revision,has_default}'::text[] IS DISTINCT FROM b - '{revision,has_default}'::text[] END)
+				OR count(*) FILTER (WHERE a -> 'revision' <> b -> 'revision')
+					+ coalesce(CASE WHEN bool_or(a IS NULL) THEN (new -> 'width')::integer - (old -> 'width')::integer END, 0) > 1
+			FROM jsonb_array_elements(old -> 'columns') a FULL JOIN jsonb_array_elements(new -> 'columns') b ON a -> 'number' = b -> 'number')
 $$;
 
 -- `is_migrating` says that the source's tables have changed since the last poll. `generated` names new columns that are left out.

@@ -12,7 +12,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
-from managed import require_equal
+from managed import require_equal, swap_names
 from models import DIMENSIONS, embed, require_current
 from peers import wait_until
 from session import Session
@@ -82,6 +82,7 @@ def migration(app, draw):
         [
             f"ALTER TYPE mood RENAME VALUE '{draw.choice(app.one('SELECT enum_range(NULL::mood)::text[]'))}' TO 'mood {new}'"
         ],
+        [f"{swap_names('body', 'long')}; UPDATE posts SET long = 'text {new}' WHERE id % 10 = 0; {swap_names('body', 'long')}"],
         ["VACUUM FULL posts"],
         [f"ALTER TABLE parted ADD p{new} int {draw.choice(('', 'DEFAULT 7'))}"],
         [

@@ -143,5 +143,10 @@ def problem_with(node, *parts):
     wait_until(has_it, f"a problem with {parts}")
 
 
+def swap_names(one, other):
+    renames = ((one, "swapped"), (other, one), ("swapped", other))
+    return "; ".join(f"ALTER TABLE posts RENAME {old} TO {new}" for old, new in renames)
+
+
 def resyncs(node):
     return node.log().count("copying the source's tables")

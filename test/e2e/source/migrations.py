@@ -7,7 +7,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from managed import catch_up, problem_with, require_equal, resyncs
+from managed import catch_up, problem_with, require_equal, resyncs, swap_names
 from models import DIMENSIONS, embed, require_current
 from peers import REPO, wait_until
 from session import Session
@@ -179,6 +179,7 @@ def test_names_that_no_poll_has_seen_leave_no_wrong_values(source, node, app):
         [
             "ALTER TABLE posts ADD b int; UPDATE posts SET b = 1; ALTER TABLE posts RENAME b TO c; ALTER TABLE posts ADD b int"
         ],
+        [swap_names("b", "c"), "UPDATE posts SET b = 7", swap_names("b", "c")],
         ["ALTER TYPE stage ADD VALUE 'x'", "UPDATE posts SET stage = 'x'", "ALTER TYPE stage RENAME VALUE 'x' TO 'y'"],
     ):
         catch_up(node)
