@@ -94,7 +94,7 @@ CREATE OR REPLACE FUNCTION qdrant_storage.key_sql_of(relation oid) RETURNS jsonb
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 	WITH parts AS (
 		SELECT k.place, quote_ident(a.attname) AS name, format_type(a.atttypid, a.atttypmod) AS type,
-			o.oprnamespace::regnamespace AS home,
+			o.oprnamespace::regnamespace AS home, (SELECT typnamespace::regnamespace FROM pg_type WHERE oid = a.atttypid) AS type_home,
 			min(o.oprnamespace) OVER earlier = max(o.oprnamespace) OVER earlier AS is_compared
 		FROM pg_index i, unnest(i.indkey::smallint[], i.indclass::oid[]) WITH ORDINALITY k (attnum, class, place)
 			JOIN pg_attribute a ON (a.attrelid, a.attnum) = (relation, k.attnum) JOIN pg_opclass c ON c.oid = k.class
@@ -102,6 +102,7 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 			JOIN pg_operator o ON o.oid = m.amopopr
 		WHERE i.indrelid = relation AND i.indisprimary WINDOW earlier AS (ORDER BY k.place))
 	SELECT jsonb_build_object('names', string_agg(name, ', ' ORDER BY place), 'order', string_agg('t.' || name, ', ' ORDER BY place),
+		'homes', array_agg(home) || array_agg(type_home),
 		'key', format('ARRAY[%s]', string_agg(format('t.%s::text COLLATE "default"', name), ', ' ORDER BY place)),
 		'matches', string_agg(format('t.%s OPERATOR(%s.=) g.key[%s]::%s', name, home, place, type), ' AND ' ORDER BY place),
 		'after', format('(%s) OPERATOR(%s.%s) (%s)', string_agg('t.' || name, ', ' ORDER BY place) FILTER (WHERE is_compared),
@@ -283,7 +284,7 @@ BEGIN
 			format('vecext stamp of %I', e.column_name));
 	END IF;
 	RETURN QUERY SELECT DISTINCT format('GRANT USAGE ON SCHEMA %s TO qdrant_embedder', used)
-	FROM unnest(ARRAY[quote_ident(e.schema_name), c.sql ->> 'home']) used
+	FROM unnest(ARRAY[quote_ident(e.schema_name), c.sql ->> 'home'] || ARRAY(SELECT jsonb_array_elements_text(c.sql -> 'homes'))) used
 	WHERE NOT has_schema_privilege('qdrant_embedder', used::regnamespace, 'USAGE');
 	RETURN NEXT format('GRANT SELECT (%s, %s, %I, %I), UPDATE (%3$I, %4$I) ON %s TO qdrant_embedder', c.sql ->> 'names',
 		(SELECT string_agg(quote_ident(s), ', ') FROM unnest(source) s), e.column_name, c.stamp, relation);

@@ -58,11 +58,12 @@ KEYS = {
     "float8": "n / 3.0",
     "point_id": "n::point_id",
     "int[]": "ARRAY[n, 1]",
+    '"Odd types".number': "n",
 }
 
 
 def test_any_primary_key_and_any_names_will_do(sql):
-    sql('CREATE SCHEMA "Odd schema"')
+    sql('CREATE SCHEMA "Odd schema"; CREATE SCHEMA "Odd types"; CREATE DOMAIN "Odd types".number AS int')
     tables = {}
     for i, (kind, key) in enumerate(KEYS.items()):
         table = tables[kind] = f'"Odd schema"."{{t}} %I {i}"'
