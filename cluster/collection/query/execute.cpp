@@ -52,6 +52,12 @@ ScoredList diverse(const ShardReads &reads, const Stage &stage, const MmrStep &m
 /* `sources`: the results of the stage's sources, in their order. */
 ScoredList run_stage(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &sources)
 {
+	/* Several shards would each send all points before the offset, with their payloads and vectors. */
+	if (stage.offset > stage.limit && !reads.are_of_one_shard() && !selects_nothing(stage.selection)) {
+		Stage bare = stage;
+		bare.selection = {};
+		return with_selection(reads, stage.selection, run_stage(reads, bare, sources));
+	}
 	if (const auto *fusion = std::get_if<model::FusionQuery>(&stage.step))
 		return with_selection(reads, stage.selection, page_of(stage, fused(*fusion, sources)));
 	if (const auto *step = std::get_if<FormulaStep>(&stage.step))

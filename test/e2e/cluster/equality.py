@@ -145,6 +145,8 @@ def pages(twins):
         offset = page["next_page_offset"]
     tap.same(ids, list(range(300)))
     tap.same(len(twins.read("/points/query", {"query": QUERY, "offset": 295})["points"]), 5)
+    for query in (QUERY, None, {"nearest": QUERY, "mmr": {"candidates_limit": 50}}):
+        twins.read("/points/query", {"query": query, "offset": 30, "with_payload": True, "with_vector": True})
     for id_, status in ((0, 200), (1, 200), (2, 200), (300, 404)):
         twins.same("GET", f"/points/{id_}", status=status)
 

@@ -236,6 +236,16 @@ def test_a_commit_gets_memory_while_updates_wait_for_its_points(nodes):
         commit.result()
 
 
+def test_points_before_a_far_offset_take_no_memory(nodes):
+    (node,) = nodes
+    node.put("/collections/paged", {"vectors": {"size": 1, "distance": "Dot"}, "shard_number": 3} | NO_GRAPH)
+    node.put("/collections/paged/points?wait=true", {"points": [{"id": i, "vector": [-i]} for i in range(600)]})
+    all_succeed([post("paged/points/payload", {"filter": {}, "payload": {"t": "x" * 500_000}})(node)])
+    for query in ([1], None):
+        page = node.post("/collections/paged/points/query", {"query": query, "offset": 598, "with_payload": True})
+        same([(point["id"], len(point["payload"]["t"])) for point in page["points"]], [(598, 500_000), (599, 500_000)])
+
+
 def test_what_cannot_fit_is_refused(nodes):
     for shape in ("one list of digits", "gRPC one list", "searches with vectors"):
         (answer,) = within_limit(nodes, shape, [SHAPES[shape](8 * MB)])
