@@ -52,8 +52,10 @@ ScoredList diverse(const ShardReads &reads, const Stage &stage, const MmrStep &m
 /* `sources`: the results of the stage's sources, in their order. */
 ScoredList run_stage(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &sources)
 {
-	/* Several shards would each send all points before the offset, with their payloads and vectors. */
-	if (stage.offset > stage.limit && !reads.are_of_one_shard() && !selects_nothing(stage.selection)) {
+	/* Several shards would each send all points before the offset, with their payloads and vectors. An order by a field
+	 * can have an id several times, which with_selection() does not take. */
+	if (stage.offset > stage.limit && !reads.are_of_one_shard() && !selects_nothing(stage.selection) &&
+		!std::holds_alternative<model::OrderByQuery>(stage.step)) {
 		Stage bare = stage;
 		bare.selection = {};
 		return with_selection(reads, stage.selection, run_stage(reads, bare, sources));

@@ -246,6 +246,16 @@ def test_points_before_a_far_offset_take_no_memory(nodes):
         same([(point["id"], len(point["payload"]["t"])) for point in page["points"]], [(598, 500_000), (599, 500_000)])
 
 
+def test_a_far_offset_keeps_each_place_of_a_point_in_an_order(nodes):
+    (node,) = nodes
+    node.put("/collections/ordered", {"vectors": {}, "shard_number": 2})
+    node.put("/collections/ordered/index?wait=true", {"field_name": "a", "field_schema": "integer"})
+    points = [{"id": i, "vector": {}, "payload": {"a": [10 * i, 10 * i + 1]}} for i in range(8)]
+    node.put("/collections/ordered/points?wait=true", {"points": points})
+    request = {"query": {"order_by": "a"}, "offset": 6, "limit": 4, "with_payload": True}
+    same([point["id"] for point in node.post("/collections/ordered/points/query", request)["points"]], [3, 3, 4, 4])
+
+
 def test_what_cannot_fit_is_refused(nodes):
     for shape in ("one list of digits", "gRPC one list", "searches with vectors"):
         (answer,) = within_limit(nodes, shape, [SHAPES[shape](8 * MB)])
