@@ -127,7 +127,11 @@ ANALYZE chunk;
 SELECT cmp_ok(pairs_compared($$SELECT * FROM (SELECT id, row_number() OVER (ORDER BY 1 - (v <=> q()) DESC) AS n
 	FROM chunk JOIN done ON $$ || joined || ') ranked WHERE n <= 1'), '<', 200000.0, 'nor do many that tie, by ' || joined)
 FROM unnest(ARRAY['item = id % 1000', 'item::text = document::text']) joined;
-DELETE FROM chunk WHERE v IS NULL;
+UPDATE chunk SET v = array_fill(0, '{576}') WHERE v IS NULL;
+ANALYZE chunk;
+SELECT cmp_ok(pairs_compared($$SELECT * FROM (SELECT id, row_number() OVER (ORDER BY 1 - (v <=> q()) DESC) AS n
+	FROM chunk JOIN done ON item = document) ranked WHERE n <= 5$$), '<', 200000.0, 'nor do zero vectors, which no statistics show');
+DELETE FROM chunk WHERE id > 4000;
 ANALYZE chunk;
 
 SET enable_sort = off;
