@@ -52,6 +52,8 @@ void Follower::step()
 		return;
 	if (std::exchange(problem_, problem) != problem && !problem.empty())
 		spdlog::warn("source: {}", problem);
+	if (!problem.empty()) /* the source may be down, and come back with an older disk */
+		subscriber_->note_applied();
 	subscriber_->end_look(orders, problem);
 }
 

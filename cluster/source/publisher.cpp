@@ -35,7 +35,8 @@ SELECT coalesce(pg_last_wal_replay_lsn(), CASE WHEN checkpoint_time <= pg_postma
 FROM pg_control_checkpoint())sql";
 
 /* Whatever can change a row without a record in the stream is in the description. An oid or an xmin also tells of a
- * change that was undone between two polls. A partition's TRUNCATE is not published, so `parts` has their files.
+ * change that was undone between two polls. A partition's TRUNCATE is not published, so `parts` has their files,
+ * and the indexes that could have been their identity. A table's `revision` is that of its row type, which has its name.
  * `labels` has what the texts of a column's values depend on. `width` counts the columns, also the dropped ones.
  * A change is logged with the key of its partition, so the subscription would not find the rows of an `unkeyed` one.
  *
@@ -44,12 +45,13 @@ FROM pg_control_checkpoint())sql";
  * files, but a rewrite takes two for its row type in between. Other sessions can only make a TRUNCATE look like one. */
 constexpr char kDescribePublication[] = R"sql(
 WITH tables AS MATERIALIZED (
-	SELECT c.oid, relnamespace, nspname, relname, relkind, relfilenode, reltoastrelid, relispartition, relreplident, relnatts, attnames, rowfilter,
+	SELECT c.oid, relnamespace, nspname, relname, relkind, relfilenode, reltoastrelid, relispartition, relreplident, relnatts, reltype, attnames, rowfilter,
 		format('%I.%I', nspname, relname) AS shown
 	FROM pg_publication_tables JOIN pg_namespace n ON nspname = schemaname JOIN pg_class c ON (relnamespace, relname) = (n.oid, tablename)
 	WHERE pubname = {0}),
 described AS (
 	SELECT shown, jsonb_build_object('origin', t.oid, 'schema', nspname, 'name', relname, 'file', relfilenode, 'key', key,
+			'revision', (SELECT xmin::text FROM pg_type WHERE oid = reltype),
 			'filter', rowfilter, 'columns', columns, 'width', relnatts, 'generated', generated, 'unkeyed', unkeyed,
 			'query', format('SELECT %s FROM %s%s WHERE %s', list, CASE relkind WHEN 'r' THEN 'ONLY ' END, shown, coalesce(rowfilter, 'true')),
 			'member', ARRAY(SELECT r.oid::text FROM pg_publication_rel r WHERE (prpubid, prrelid) = (p.oid, t.oid)
@@ -76,7 +78,9 @@ described AS (
 		LATERAL (SELECT EXISTS (SELECT FROM pg_publication_rel WHERE (prpubid, prrelid) = (p.oid, t.oid))) member (is_named),
 		LATERAL (WITH RECURSIVE parts (oid, revision) AS (SELECT t.oid, ''
 				UNION ALL SELECT inhrelid, i.xmin::text FROM pg_inherits i JOIN parts ON inhparent = parts.oid WHERE t.relkind = 'p')
-			SELECT array_agg(oid) AS part_ids, array_agg(concat_ws(' ', oid, revision, c.relfilenode) ORDER BY oid) AS part_files,
+			SELECT array_agg(oid) AS part_ids, array_agg(concat_ws(' ', oid, revision, c.relfilenode,
+					ARRAY(SELECT xmin::text FROM pg_index WHERE indrelid = c.oid AND indisunique AND NOT indisprimary ORDER BY indexrelid))
+					ORDER BY oid) AS part_files,
 				min(oid::regclass::text) FILTER (WHERE c.relpersistence = 'u' OR c.relkind = 'f') AS unlogged,
 				min(oid::regclass::text) FILTER (WHERE c.relreplident <> 'f') AS partly_logged
 			FROM parts JOIN pg_class c USING (oid)) family,

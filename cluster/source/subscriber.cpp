@@ -267,6 +267,12 @@ void Subscriber::note_seen(const SlotState &state)
 					   state.retained_bytes ? std::to_string(*state.retained_bytes) : "NULL"));
 }
 
+void Subscriber::note_applied()
+{
+	update("seen_position = remote_lsn - '0/0' FROM pg_subscription s JOIN pg_replication_origin_status"
+		   " ON external_id = 'pg_' || s.oid WHERE subname = 'vecext_source' AND remote_lsn - '0/0' > seen_position");
+}
+
 void Subscriber::note_level(std::chrono::duration<double> age)
 {
 	update(level_assignment(age));

@@ -84,6 +84,7 @@ public:
 	void note_copying(const std::string &problem);
 	SlotState last_seen(); /* only its position and its start */
 	void note_seen(const SlotState &state);
+	void note_applied(); /* the source has had those commits too, although no poll may have seen them */
 	void note_level(std::chrono::duration<double> age);
 
 private:

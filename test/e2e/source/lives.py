@@ -23,7 +23,7 @@ START = f"""
     DROP TYPE IF EXISTS mood, felt CASCADE; CREATE TYPE mood AS ENUM ('sad', 'glad'); CREATE TYPE felt AS (moods mood[]);
     ALTER TABLE posts ADD mood mood, ADD c0 int, ADD long text, ADD felt felt DEFAULT '({{glad}})';
     ALTER TABLE posts ALTER felt DROP DEFAULT;
-    CREATE TABLE parted (id int PRIMARY KEY, body text) PARTITION BY RANGE (id);
+    CREATE TABLE parted (id int PRIMARY KEY, body text, tag serial) PARTITION BY RANGE (id);
     CREATE TABLE low PARTITION OF parted FOR VALUES FROM (0) TO (20);
     CREATE TABLE high PARTITION OF parted FOR VALUES FROM (20) TO ({ROWS});
     INSERT INTO parted SELECT n, n FROM generate_series(0, {ROWS - 1}) n;
@@ -65,6 +65,7 @@ def migration(app, draw):
     new, numbers, others = next(NAMES), [name for (name,) in app(NUMBERS)], [name for (name,) in app(OTHERS)]
     unnamed = draw.choice(("narrow", "wide"))
     away, back = draw.choice((("UNLOGGED", "LOGGED"), ("SCHEMA public", "SCHEMA whole")))
+    swap_tables = "ALTER TABLE narrow RENAME TO s; ALTER TABLE wide RENAME TO narrow; ALTER TABLE s RENAME TO wide"
     undo = draw.choice((f"DROP c{new}", f"RENAME c{new} TO x{new}"))
     choices = [
         [f"ALTER TABLE posts ADD c{new} int"],
@@ -82,7 +83,9 @@ def migration(app, draw):
         [
             f"ALTER TYPE mood RENAME VALUE '{draw.choice(app.one('SELECT enum_range(NULL::mood)::text[]'))}' TO 'mood {new}'"
         ],
-        [f"{swap_names('body', 'long')}; UPDATE posts SET long = 'text {new}' WHERE id % 10 = 0; {swap_names('body', 'long')}"],
+        [
+            f"{swap_names('body', 'long')}; UPDATE posts SET long = 'text {new}' WHERE id % 10 = 0; {swap_names('body', 'long')}"
+        ],
         ["VACUUM FULL posts"],
         [f"ALTER TABLE parted ADD p{new} int {draw.choice(('', 'DEFAULT 7'))}"],
         [
@@ -92,6 +95,11 @@ def migration(app, draw):
         ],
         [f"ALTER TYPE felt ADD ATTRIBUTE a{new} int"],
         ["TRUNCATE low"],
+        [f"{swap_tables}; INSERT INTO narrow VALUES (-{new}); {swap_tables}"],
+        [
+            f"CREATE UNIQUE INDEX u{new} ON low (tag); ALTER TABLE low REPLICA IDENTITY USING INDEX u{new};"
+            f" DELETE FROM low WHERE id = {new % 20}; ALTER TABLE low REPLICA IDENTITY DEFAULT"
+        ],
         [f"TRUNCATE {unnamed}", f"INSERT INTO {unnamed} VALUES ({new})"],
         [
             f"ALTER TABLE {unnamed} SET {away}; INSERT INTO {unnamed} VALUES ({new}); ALTER TABLE {unnamed} SET {back}",

@@ -190,6 +190,20 @@ def test_names_that_no_poll_has_seen_leave_no_wrong_values(source, node, app):
         require_equal(source, node, statements)
 
 
+def test_changes_of_tables_that_are_undone_between_polls_leave_no_wrong_rows(source, node, app):
+    app("""CREATE TABLE twin (LIKE posts INCLUDING ALL); CREATE TABLE p (id int PRIMARY KEY, n int NOT NULL) PARTITION BY LIST (id);
+        CREATE TABLE q PARTITION OF p DEFAULT; CREATE UNIQUE INDEX other_key ON q (n); INSERT INTO p VALUES (1, 1);
+        ALTER PUBLICATION search SET (publish_via_partition_root = true); ALTER PUBLICATION search ADD TABLE twin, p""")
+    swap = "ALTER TABLE posts RENAME TO s; ALTER TABLE twin RENAME TO posts; ALTER TABLE s RENAME TO twin"
+    for statement in (
+        f"{swap}; INSERT INTO posts VALUES (200); {swap}",
+        "ALTER TABLE q REPLICA IDENTITY USING INDEX other_key; DELETE FROM q; ALTER TABLE q REPLICA IDENTITY DEFAULT",
+    ):
+        catch_up(node)
+        app(statement)
+        require_equal(source, node, statement)
+
+
 def test_a_resync_rewrites_and_embeds_only_what_differs(source, node, service, app, sql):
     sql(f"ALTER TABLE posts ADD embedding vector({DIMENSIONS})")
     embed(sql, "posts")
