@@ -52,6 +52,11 @@ def test_the_objects_of_a_column_keep_their_own_types(db):
     same(stored, ['{"a": 1}', None, '{"b": "x"}', '{"a": [2.5]}'] * 2)
     same(frame["about"][0], {"a": 1}, "the caller's frame")
     noon = datetime.datetime(2024, 1, 2, 12, tzinfo=datetime.UTC)
+    db.load(pandas.DataFrame({"a": [[{"x": 1}, {"y": 2}], [None, noon.date(), noon]]}), table="listed")
+    same(
+        rows(db, "SELECT a::text FROM listed ORDER BY id"),
+        [('[{"x": 1}, {"y": 2}]',), ('[null, "2024-01-02", "2024-01-02 12:00:00+00:00"]',)],
+    )
     for first in (noon.date(), noon.replace(tzinfo=None)):
         has(refused(db.load, pandas.DataFrame({"at": [first, noon]}), table="none"), "'at'", "mixes")
 

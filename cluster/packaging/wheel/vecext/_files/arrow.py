@@ -66,6 +66,14 @@ def wrap(data: Any, options: Options) -> Source:
     return _source(name, reader.schema, batches, len(data) if hasattr(data, "__len__") else None, options)
 
 
+def _is_document(value: Any, *, is_inner: bool = False) -> bool:
+    """A list that begins with a number is not read further, because it may be a long vector."""
+    if isinstance(value, (list, tuple)):
+        has_numbers = bool(value) and isinstance(value[0], (int, float))
+        return not has_numbers and any(_is_document(each, is_inner=True) for each in value)
+    return isinstance(value, (dict, datetime.date, datetime.time) if is_inner else dict)
+
+
 def _table_of(frame: Any) -> tuple[Any, list[str]]:
     """A frame of pandas as a table, and the columns that hold JSON texts there.
 
@@ -77,7 +85,7 @@ def _table_of(frame: Any) -> tuple[Any, list[str]]:
         times = (each for each in present if isinstance(each, datetime.date))
         if len({(isinstance(each, datetime.datetime), bool(getattr(each, "tzinfo", None))) for each in times}) > 1:
             raise ValueError(f"the column {name!r} mixes dates, times with a zone and times without one")
-        if any(isinstance(each, dict) for each in present):
+        if any(map(_is_document, present)):
             frame[name] = column.map(values.as_json, na_action="ignore")
             documents.append(str(name))
     is_named = any(name is not None for name in frame.index.names)  # it becomes a column even if it is a range
