@@ -60,11 +60,32 @@ List *steps_to_embed(FunctionCallInfo fcinfo, bool concurrently)
 	return steps;
 }
 
-void run_embedding_step(const char *statement, bool commits)
+void execute_step(const char *statement)
 {
-	SPI_connect_ext(commits ? SPI_OPT_NONATOMIC : 0);
 	if (SPI_execute(statement, false, 0) < 0)
 		elog(ERROR, "could not run %s", statement);
+}
+
+/* Another role's triggers must not run with the caller's rights. */
+void update_as_owner(Oid id, const char *statement)
+{
+	Relation table = table_open(id, RowExclusiveLock);
+	const Oid owner = table->rd_rel->relowner;
+	const bool is_of_other = owner != GetUserId() && has_privs_of_role(GetUserId(), owner);
+	pg::OwnerScope *scope = is_of_other ? pg::become_owner(table) : nullptr;
+	execute_step(statement);
+	if (scope)
+		pg::stop_being_owner(scope);
+	table_close(table, NoLock);
+}
+
+void run_embedding_step(Oid table, const char *statement, bool commits)
+{
+	SPI_connect_ext(commits ? SPI_OPT_NONATOMIC : 0);
+	if (std::string_view(statement).starts_with("UPDATE"))
+		update_as_owner(table, statement);
+	else
+		execute_step(statement);
 	if (commits)
 		SPI_commit();
 	SPI_finish();
@@ -98,7 +119,7 @@ VECEXT_FUNCTION(vecext_fdw_embed_column)
 		if (std::string_view(step).starts_with("CREATE INDEX CONCURRENTLY"))
 			build_concurrently(step);
 		else
-			run_embedding_step(step, commits);
+			run_embedding_step(PG_GETARG_OID(0), step, commits);
 	}
 	PG_RETURN_VOID();
 }

@@ -69,10 +69,14 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 				AND a.atttypid = 'bigint'::regtype AND right(a.attname, 6) = '_stamp')
 $$;
 
--- Within a SECURITY DEFINER function, current_user is its owner.
-CREATE OR REPLACE FUNCTION qdrant_storage.calling_role() RETURNS name LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
-	SELECT coalesce(nullif(current_setting('role'), 'none')::name, session_user)
-$$;
+-- A SECURITY DEFINER function learns its caller from an argument of this type, which is checked before the call. The
+-- session's role would not do, because an index's expression runs as its owner in a superuser's session. It can be NULL.
+DO $$ BEGIN
+	IF to_regtype('qdrant_storage.own_role') IS NULL THEN
+		CREATE DOMAIN qdrant_storage.own_role AS name CHECK (VALUE OPERATOR(pg_catalog.=) current_user);
+		REVOKE ALL ON DOMAIN qdrant_storage.own_role FROM PUBLIC;
+	END IF;
+END $$;
 
 -- An index fits if it has the primary key, and its predicate reads these columns. The predicate's text would need a lock.
 CREATE OR REPLACE FUNCTION qdrant_storage.stale_indexes_of(relation oid, stamp name, others name[] DEFAULT NULL)
@@ -208,15 +212,16 @@ LANGUAGE sql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 	FROM qdrant_storage.embedded_columns e, qdrant_storage.check_embedding(e) c ORDER BY 2, 3
 $$;
 
-CREATE OR REPLACE FUNCTION qdrant_storage.refusals_of(number bigint) RETURNS TABLE (key text[], input bigint, reason text, retry_at timestamptz)
+CREATE OR REPLACE FUNCTION qdrant_storage.refusals_of(number bigint, caller qdrant_storage.own_role DEFAULT current_user)
+RETURNS TABLE (key text[], input bigint, reason text, retry_at timestamptz)
 LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
 	relation regclass := (SELECT (qdrant_storage.check_embedding(e)).relation FROM qdrant_storage.embedded_columns e
 		WHERE e.number = refusals_of.number);
 BEGIN
 	-- A policy may hide the keys.
-	IF NOT has_table_privilege(qdrant_storage.calling_role(), relation, 'SELECT') OR EXISTS (SELECT FROM pg_class t, pg_roles r
-		WHERE (t.oid, rolname) = (relation, qdrant_storage.calling_role()) AND relrowsecurity AND NOT rolbypassrls
+	IF caller IS NULL OR NOT has_table_privilege(caller, relation, 'SELECT') OR EXISTS (SELECT FROM pg_class t, pg_roles r
+		WHERE (t.oid, rolname) = (relation, caller) AND relrowsecurity AND NOT rolbypassrls
 			AND NOT pg_has_role(r.oid, relowner, 'USAGE')) THEN
 		RAISE insufficient_privilege USING MESSAGE = format('permission denied for table %s', relation);
 	END IF;
@@ -229,7 +234,8 @@ END $$;
  * registers the column. */
 constexpr char kEmbeddingChanges[] = R"sql(
 CREATE OR REPLACE FUNCTION qdrant_storage.embed_column(relation regclass, column_name name, model text, source name[],
-	keep_existing boolean, is_concurrent boolean, had_stamps boolean DEFAULT NULL) RETURNS SETOF text
+	keep_existing boolean, is_concurrent boolean, had_stamps boolean DEFAULT NULL,
+	caller qdrant_storage.own_role DEFAULT current_user) RETURNS SETOF text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
 	e qdrant_storage.embedded_columns;
@@ -252,7 +258,7 @@ BEGIN
 	ELSIF e.table_name IS NULL THEN
 		RAISE invalid_parameter_value USING MESSAGE = format('cannot embed a column of %s', relation),
 			HINT = 'Name one of your own tables that is not temporary.';
-	ELSIF NOT pg_has_role(qdrant_storage.calling_role(), e.owner, 'USAGE') THEN
+	ELSIF caller IS NULL OR NOT pg_has_role(caller, e.owner, 'USAGE') THEN
 		RAISE insufficient_privilege USING MESSAGE = format('must be owner of table %s', relation);
 	ELSIF c.fault IS NOT NULL THEN
 		RAISE invalid_parameter_value USING MESSAGE = c.fault, HINT = coalesce(c.hint, 'See "Embedded columns" in the manual.');
@@ -301,7 +307,8 @@ BEGIN
 END $$;
 
 -- `relation` is NULL if the table that `given` names is gone. The stamps stay, so a later call repeats no work.
-CREATE OR REPLACE FUNCTION qdrant_storage.stop_embedding(relation regclass, given text, column_name name) RETURNS SETOF text
+CREATE OR REPLACE FUNCTION qdrant_storage.stop_embedding(relation regclass, given text, column_name name,
+	caller qdrant_storage.own_role DEFAULT current_user) RETURNS SETOF text
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE
 	stopped qdrant_storage.embedded_columns;
@@ -312,7 +319,7 @@ BEGIN
 			AND (qdrant_storage.check_embedding(e)).relation IS NULL END;
 	IF NOT FOUND THEN
 		RAISE undefined_object USING MESSAGE = format('the column "%s" of %s is not embedded', column_name, given);
-	ELSIF NOT pg_has_role(qdrant_storage.calling_role(), coalesce((SELECT relowner FROM pg_class WHERE oid = relation),
+	ELSIF caller IS NULL OR NOT pg_has_role(caller, coalesce((SELECT relowner FROM pg_class WHERE oid = relation),
 			(SELECT oid FROM pg_roles WHERE rolname = stopped.owner)), 'USAGE') THEN
 		RAISE insufficient_privilege USING MESSAGE = format('must be owner of table %s', given);
 	END IF;

@@ -267,9 +267,10 @@ BEGIN
 	FOR item IN SELECT 'FUNCTION ' || oid::regprocedure FROM pg_proc
 			WHERE pronamespace = 'qdrant_storage'::regnamespace AND proowner <> catalog_owner AND proname IN ('columns_of',
 				'cast_indexes_of', 'text_indexes_of', 'admit_embedder', 'is_stamp', 'stale_indexes_of', 'key_sql_of',
-				'calling_role', 'check_embedding', 'describe_embeddings', 'refusals_of', 'embed_column', 'stop_embedding',
+				'check_embedding', 'describe_embeddings', 'refusals_of', 'embed_column', 'stop_embedding',
 				'describe_source', 'stall_of',
 				'indexes_of', 'check_attachment', 'describe_attachments', 'attach_table', 'detach_table', 'attached_tables')
+		UNION ALL SELECT 'DOMAIN ' || oid::regtype FROM pg_type WHERE oid = 'qdrant_storage.own_role'::regtype AND typowner <> catalog_owner
 		UNION ALL SELECT 'TABLE ' || oid::regclass FROM pg_class WHERE relnamespace = 'qdrant_storage'::regnamespace
 			AND relowner <> catalog_owner AND relname IN ('attachments', 'attached_aliases', 'sql_writes', 'embedding_models',
 				'embedded_columns', 'retired_probes', 'refused_embeddings', 'source', 'followed_tables')

@@ -1,12 +1,13 @@
 """What embed_column() accepts, what an embedded column costs, and who may use it."""
 
 import contextlib
+import itertools
 import os
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from models import DIMENSIONS, create, embed, manual_statements, require_current, status, vector_of
+from models import DIMENSIONS, create, embed, manual_statements, require_current, status, vector_of, wrong_texts
 from peers import wait_until
 from pooler import PooledDatabase
 from session import Session
@@ -223,6 +224,39 @@ def test_only_chosen_roles_can_spend_money(node, sql):
         "DELETE FROM qdrant_storage.refused_embeddings",
     ):
         embedder.refuses("42501", statement)
+
+
+def test_an_owners_code_gets_no_rights_from_the_session(node, sql):
+    create(sql, "notes", ["bad secret"])
+    same(wrong_texts(sql, "notes"), ["bad secret"])
+    functions = ("embed_column", "stop_embedding", "describe_embeddings", "refusals_of")
+    sql(f"""CREATE ROLE bob LOGIN; CREATE SCHEMA bob AUTHORIZATION bob; GRANT USAGE ON SCHEMA qdrant_storage TO bob;
+        GRANT EXECUTE ON FUNCTION {", ".join(f"qdrant_storage.{name}" for name in functions)} TO bob""")
+    bob, looker, seen = Session(node, user="bob"), Session(node), set()
+    number = sql.one("SELECT number FROM qdrant_storage.embedded_columns WHERE table_name = 'notes'")
+    calls = (
+        f"refusals_of({number}",
+        "stop_embedding('public.notes', 'notes', 'embedding'",
+        "embed_column('public.notes', 'embedding', 'other', '{body}', false, false, true",
+    )
+    for call, caller in itertools.product(calls, ("NULL", "'postgres'")):
+        bob.refuses("42501" if caller == "NULL" else "23514", f"SELECT qdrant_storage.{call}, {caller})")
+    bob(f"""CREATE FUNCTION attempt(call text) RETURNS boolean LANGUAGE plpgsql AS $$BEGIN
+            EXECUTE 'SELECT qdrant_storage.' || call || ')'; RAISE WARNING 'allowed: %', call; RETURN true;
+            EXCEPTION WHEN insufficient_privilege THEN RAISE WARNING 'refused'; RETURN true; END$$;
+        CREATE FUNCTION indexed(call text) RETURNS boolean IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN bob.attempt(call); END';
+        CREATE FUNCTION who() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE WARNING '%', current_user; RETURN NEW; END$$;
+        CREATE TABLE calls (call text); CREATE INDEX ON calls (indexed(call));
+        CREATE TABLE docs (id int PRIMARY KEY, body text, embedding {VECTOR});
+        CREATE TRIGGER who BEFORE UPDATE ON docs FOR EACH ROW EXECUTE FUNCTION who()""")
+    bob("INSERT INTO calls SELECT unnest(%s::text[])", list(calls))
+    bob("INSERT INTO docs VALUES (1, 'a', %s::real[])", vector_of("a"))
+    looker.connection.add_notice_handler(lambda notice: seen.add(notice.message_primary))
+    looker("ANALYZE bob.calls")
+    same(seen, {"refused"})
+    embed(looker, "bob.docs", more=", keep_existing => true")
+    same(seen, {"refused", "bob"})
+    sql("CALL qdrant_admin.stop_embedding('bob.docs', 'embedding'); DROP SCHEMA bob CASCADE")
 
 
 def test_a_look_at_the_status_lends_the_owners_code_no_rights(node, sql):
