@@ -97,8 +97,8 @@ def migration(app, draw):
         ["TRUNCATE low"],
         [f"{swap_tables}; INSERT INTO narrow VALUES (-{new}); {swap_tables}"],
         [
-            f"CREATE UNIQUE INDEX u{new} ON low (tag); ALTER TABLE low REPLICA IDENTITY USING INDEX u{new};"
-            f" DELETE FROM low WHERE id = {new % 20}; ALTER TABLE low REPLICA IDENTITY DEFAULT"
+            f"""CREATE UNIQUE INDEX u{new} ON low (tag); ALTER TABLE low REPLICA IDENTITY USING INDEX u{new};
+            DELETE FROM low WHERE id = {new % 20}; ALTER TABLE low REPLICA IDENTITY DEFAULT"""
         ],
         [f"TRUNCATE {unnamed}", f"INSERT INTO {unnamed} VALUES ({new})"],
         [
