@@ -262,6 +262,14 @@ BEGIN
 		RAISE insufficient_privilege USING MESSAGE = format('must be owner of table %s', relation);
 	ELSIF c.fault IS NOT NULL THEN
 		RAISE invalid_parameter_value USING MESSAGE = c.fault, HINT = coalesce(c.hint, 'See "Embedded columns" in the manual.');
+	ELSIF keep_existing AND EXISTS (SELECT FROM pg_partition_tree(relation) JOIN pg_class p ON p.oid = relid
+			WHERE NOT pg_has_role(relowner, e.owner, 'USAGE')) THEN
+		RAISE insufficient_privilege USING MESSAGE = format('keep_existing would run the triggers of another owner''s partition as %I', e.owner),
+			HINT = format('Give all partitions of %s its owner.', relation);
+	ELSIF keep_existing AND EXISTS (SELECT FROM pg_class t, pg_roles r
+			WHERE (t.oid, rolname) = (relation, caller) AND relrowsecurity AND relforcerowsecurity AND NOT (rolbypassrls OR rolsuper)) THEN
+		RAISE insufficient_privilege USING MESSAGE = format('keep_existing would miss the rows that a policy of %s hides', relation),
+			HINT = 'Call it as a role with BYPASSRLS.';
 	ELSIF to_regrole('qdrant_embedder') IS NULL THEN
 		RAISE insufficient_privilege USING MESSAGE = 'the role qdrant_embedder does not exist',
 			HINT = 'Run CREATE ROLE qdrant_embedder LOGIN BYPASSRLS.';

@@ -256,6 +256,12 @@ def test_an_owners_code_gets_no_rights_from_the_session(node, sql):
     same(seen, {"refused"})
     embed(looker, "bob.docs", more=", keep_existing => true")
     same(seen, {"refused", "bob"})
+    keep = "CALL qdrant_admin.embed_column('bob.{}', 'embedding', 'minilm', '{{body}}', keep_existing => true)"
+    bob("ALTER TABLE docs ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY")
+    bob.refuses("42501", keep.format("docs"), "policy")
+    sql(f"""CREATE TABLE bob.mixed (id int PRIMARY KEY, body text, embedding {VECTOR}) PARTITION BY LIST (id);
+        CREATE TABLE bob.part PARTITION OF bob.mixed DEFAULT; ALTER TABLE bob.part OWNER TO bob""")
+    sql.refuses("42501", keep.format("mixed"), "partition")
     sql("CALL qdrant_admin.stop_embedding('bob.docs', 'embedding'); DROP SCHEMA bob CASCADE")
 
 
