@@ -2,7 +2,7 @@
  * embed_column.cpp: the routines for embedded columns that PL/pgSQL cannot have. They run the SQL that vecextd's schema
  * writes for them.
  *
- * embed_column() builds an index concurrently, and query_table() takes the rights of a table's owner.
+ * embed_column() builds an index concurrently. Both it and query_table() take the rights of a table's owner.
  */
 #include "pg/compat.h"
 

@@ -70,7 +70,8 @@ LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 $$;
 
 -- A SECURITY DEFINER function learns its caller from an argument of this type, which is checked before the call. The
--- session's role would not do, because an index's expression runs as its owner in a superuser's session. It can be NULL.
+-- session's role would not do, because an index's expression runs as its owner in a superuser's session.
+-- The check lets NULL pass, so each function refuses that itself.
 DO $$ BEGIN
 	IF to_regtype('qdrant_storage.own_role') IS NULL THEN
 		CREATE DOMAIN qdrant_storage.own_role AS name CHECK (VALUE OPERATOR(pg_catalog.=) current_user);
