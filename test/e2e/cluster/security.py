@@ -86,7 +86,9 @@ def notices_a_frozen_peer(a, b):
     finally:
         b.process.send_signal(signal.SIGCONT)
     wait_until(lambda: not failure(a, b.uri), "a successful greeting")
-    tap.same(count(a).body["result"], {"count": POINTS})
+    # A greeting shows that one connection works. The count may take another, which can still fail.
+    answer = wait_until(lambda: a.post("/collections/c/points/count", {"exact": True}), "a count")
+    tap.same(answer, {"count": POINTS})
 
 
 def refuses_another_cluster(a, b, stranger):
