@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cassert>
 #include <utility>
 
 #include "base/scheduling/parallel.h"
@@ -49,25 +50,59 @@ ScoredList diverse(const ShardReads &reads, const Stage &stage, const MmrStep &m
 	return with_selection(reads, stage.selection, std::move(chosen));
 }
 
+ScoredList from_shards(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &sources)
+{
+	return stage.sources.empty() ? search_shards(reads, stage) : search_among(reads, stage, sources);
+}
+
+/* Reads the selection of points with different ids. False if one of them is gone, or no longer passes the filters. */
+bool fill_page(const ShardReads &reads, const Stage &stage, ScoredList *page)
+{
+	if (page->empty())
+		return true;
+	std::vector<model::Record> records =
+		reads.among({*page}).scroll({std::nullopt, page->size(), merged(stage.filters), stage.selection});
+	if (records.size() < page->size())
+		return false;
+	for (model::ScoredPoint &point : *page) {
+		const auto record = std::ranges::lower_bound(records, point.id, std::less{}, &model::Record::id);
+		assert(record != records.end() && record->id == point.id);
+		point.payload = std::move(record->payload);
+		point.vectors = std::move(record->vectors);
+	}
+	return true;
+}
+
+/* Several shards would each send all points before a far offset, with their payloads and vectors. So the page is found
+ * first, and filled by a second read. If its points keep changing in between, one read does both. So it does for an
+ * order by a field, whose values must agree with the payloads. */
+ScoredList page_from_shards(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &sources)
+{
+	constexpr int kAttempts = 3;
+	if (stage.offset <= stage.limit || reads.are_of_one_shard() || selects_nothing(stage.selection) ||
+		std::holds_alternative<model::OrderByQuery>(stage.step))
+		return from_shards(reads, stage, sources);
+	Stage bare = stage;
+	bare.selection = {};
+	for (int attempt = 0; attempt < kAttempts; attempt++) {
+		scheduling::MemoryStage memory;
+		if (ScoredList page = from_shards(reads, bare, sources); fill_page(reads, stage, &page))
+			return page;
+		memory.keep(0);
+	}
+	return from_shards(reads, stage, sources);
+}
+
 /* `sources`: the results of the stage's sources, in their order. */
 ScoredList run_stage(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &sources)
 {
-	/* Several shards would each send all points before the offset, with their payloads and vectors. An order by a field
-	 * can have an id several times, which with_selection() does not take. */
-	if (stage.offset > stage.limit && !reads.are_of_one_shard() && !selects_nothing(stage.selection) &&
-		!std::holds_alternative<model::OrderByQuery>(stage.step)) {
-		Stage bare = stage;
-		bare.selection = {};
-		return with_selection(reads, stage.selection, run_stage(reads, bare, sources));
-	}
 	if (const auto *fusion = std::get_if<model::FusionQuery>(&stage.step))
 		return with_selection(reads, stage.selection, page_of(stage, fused(*fusion, sources)));
 	if (const auto *step = std::get_if<FormulaStep>(&stage.step))
 		return with_selection(reads, stage.selection, page_of(stage, rescored(*step->formula, sources, reads)));
-	ScoredList found = stage.sources.empty() ? search_shards(reads, stage) : search_among(reads, stage, sources);
 	if (const auto *mmr = std::get_if<MmrStep>(&stage.step))
-		return diverse(reads, stage, *mmr, std::move(found));
-	return found;
+		return diverse(reads, stage, *mmr, from_shards(reads, stage, sources));
+	return page_from_shards(reads, stage, sources);
 }
 
 /* Places of the stages of each height. */

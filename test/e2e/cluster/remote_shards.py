@@ -2,6 +2,7 @@
 # The collection has one shard on each of three peers. A table lock makes the third one wait.
 
 import contextlib
+import random
 import struct
 import subprocess
 import threading
@@ -145,6 +146,33 @@ def test_updates_and_searches_through_all_peers_survive_changes_of_columns(peers
         finally:
             done.set()
     assert all(writer.result() for writer in writers)
+
+
+def test_a_far_page_is_full_and_passes_its_filter_while_points_change(a, b, c):
+    paged, done = "/collections/paged", threading.Event()
+    a.put(paged, {"vectors": {"v": {"size": 2, "distance": "Dot"}}, "shard_number": 3})
+    a.put(f"{paged}/points?wait=true", points(range(120), owner="mine"))
+    mine = {"filter": {"must": [{"key": "owner", "match": {"value": "mine"}}]}, "offset": 30, "with_payload": True}
+
+    def change_odd_points(draw):
+        while not done.is_set():
+            ids = draw.sample(range(1, 120, 2), 20)
+            if owner := draw.choice(("mine", "mine", "other", None)):
+                b.put(f"{paged}/points?wait=true", points(ids, owner=owner))
+            else:
+                b.post(f"{paged}/points/delete?wait=true", {"points": ids})
+
+    with ThreadPoolExecutor(2) as threads:
+        writers = [threads.submit(change_odd_points, random.Random(seed)) for seed in (1, 2)]
+        try:
+            for query in (QUERY, {}) * 50:
+                page = c.post(f"{paged}/points/query", query | mine)["points"]
+                tap.same([point["payload"] for point in page], [{"owner": "mine"}] * 10)
+        finally:
+            done.set()
+    for writer in writers:
+        writer.result()
+    a.delete(paged)
 
 
 def test_a_running_or_failed_build_shows_on_other_peers(a, b, c):
