@@ -63,7 +63,11 @@ std::optional<model::Error> ModelCalls::try_call(const EmbeddedColumn &column, s
 	try {
 		vectors = embedder_.embed_texts(model_, texts, inference::Purpose::kUpdate, model::kNoDeadline);
 	} catch (const model::Error &error) {
-		if (rows.empty() || error.kind() == model::ErrorKind::kRateLimited)
+		const bool is_limited = error.kind() == model::ErrorKind::kRateLimited;
+		/* A batch that is still refused after a minute may exceed a whole minute's quota of tokens. */
+		if (is_limited && is_rate_limited() && rows.size() > 1 && pause_after(outages_ + 1) == kLongestPause)
+			batch_size_ = rows.size() / 2;
+		if (rows.empty() || is_limited)
 			begin_outage(error);
 		return error;
 	}

@@ -28,6 +28,12 @@ public:
 	/* Throws in the same way, at almost no cost. */
 	void probe(const EmbeddedColumn &column);
 
+	/* Whether the service has answered 429, and no rows have passed since. A probe could then use up its quota. */
+	bool is_rate_limited() const
+	{
+		return outages_ > 0 && outage_ && outage_->kind() == model::ErrorKind::kRateLimited;
+	}
+
 private:
 	using Clock = std::chrono::steady_clock;
 

@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <array>
 
+#include "postgres/sql_error.h"
+
 namespace vecext::embedding {
 
 namespace {
@@ -18,13 +20,17 @@ constexpr std::chrono::milliseconds kPollPeriod{500};
 /* A lap passes over refused rows, and over dead ones that an old snapshot keeps. Such looks get a tenth of the time. */
 constexpr int kPausePerLook = 10;
 
-/* A trigger can raise anything. So all errors count, but those of connections, transactions, privileges, names and
- * resources. */
+/* A trigger can raise anything. So all errors count, but those of connections, transactions and resources. Those of
+ * privileges, names and states concern the whole table, unless a trigger raises them itself. */
 bool is_fault_of_row(const model::Error &error)
 {
-	constexpr std::array<std::string_view, 12> kOthers = {"",   "08", "0A", "25", "28", "3F",
-														  "40", "42", "53", "55", "57", "58"};
-	return std::ranges::count(kOthers, std::string_view(error.sqlstate()).substr(0, 2)) == 0;
+	constexpr std::array<std::string_view, 7> kPassing = {"", "08", "25", "40", "53", "57", "58"};
+	constexpr std::array<std::string_view, 5> kOfTable = {"0A", "28", "3F", "42", "55"};
+	const std::string_view error_class = std::string_view(error.sqlstate()).substr(0, 2);
+	if (std::ranges::count(kOfTable, error_class) == 0)
+		return std::ranges::count(kPassing, error_class) == 0;
+	const auto *reported = dynamic_cast<const postgres::SqlError *>(&error);
+	return reported && reported->is_from_raise;
 }
 
 } /* namespace */
@@ -120,7 +126,7 @@ void ModelWorker::embed_and_write(Progress *progress, std::vector<StaleRow> rows
 		else
 			(row.input->empty() ? progress->unwritten : texts).push_back(std::move(row));
 	write(progress);
-	if (progress->failures > 0 && !texts.empty())
+	if (progress->failures > 0 && !texts.empty() && !calls_.is_rate_limited())
 		calls_.probe(column);
 	for (std::span rest(texts); !rest.empty();) {
 		const std::optional<size_t> embedded = calls_.embed_some(column, rest);

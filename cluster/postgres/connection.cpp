@@ -558,7 +558,10 @@ void Connection::throw_error(const PGresult *result)
 	if (const char *dependents = PQresultErrorField(result, PG_DIAG_MESSAGE_DETAIL); dependents && sqlstate == "2BP01")
 		throw SqlError(sqlstate, text + ": " + dependents);
 	const char *hint = PQresultErrorField(result, PG_DIAG_MESSAGE_HINT);
-	throw sql_error(sqlstate, text, hint ? hint : "");
+	const char *origin = PQresultErrorField(result, PG_DIAG_SOURCE_FUNCTION);
+	SqlError error = sql_error(sqlstate, text, hint ? hint : "");
+	error.is_from_raise = origin && std::string_view(origin) == "exec_stmt_raise";
+	throw SqlError(std::move(error));
 }
 
 /* Until all is sent; what the server sends meanwhile is taken in. */

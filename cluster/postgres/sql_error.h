@@ -18,6 +18,8 @@ class SqlError : public model::Error {
 public:
 	SqlError(const std::string &sqlstate, const std::string &message);
 	SqlError(std::string sqlstate, model::ErrorKind kind, const std::string &message);
+
+	bool is_from_raise = false; /* of PL/pgSQL, so a function's author has chosen the SQLSTATE */
 };
 
 /* What the server reports; where only its HINT tells the cause, the text says it. */

@@ -83,6 +83,20 @@ def test_an_outage_blames_no_row_and_stops_no_other_model(sql, service, code):
     sql.refuses("58000", "CALL qdrant_admin.wait_for_embeddings('stuck', patience => '0.2 s')", "100 rows")
 
 
+def test_a_service_that_takes_one_call_a_second_fills_the_column(sql, service):
+    service.least_gap = 0.9
+    create(sql, "notes", TEXTS)
+    require_current(sql, "notes")
+
+
+@pytest.mark.long
+def test_a_batch_beyond_the_quota_of_a_minute_shrinks(sql, service):
+    service.quota_of_texts = 15
+    create(sql, "notes", TEXTS[:20])
+    wait_until(lambda: status(sql, "public.notes")[0] < 20, "a smaller batch", seconds=180)
+    require_current(sql, "notes")
+
+
 def test_a_broken_service_gets_ever_fewer_calls(node, sql, service):
     node.restart()
     service.take_calls()
@@ -125,6 +139,9 @@ TRIGGERS = {
     "BEFORE": "NEW.body = NEW.body || '!'; RETURN NEW",
     "BEFORE skipping": "RETURN NULL",
     "BEFORE raising": "RAISE 'not this row'",
+    "BEFORE forbidding": "RAISE insufficient_privilege",
+    "BEFORE freezing": "RAISE object_not_in_prerequisite_state",
+    "AFTER declining": "RAISE feature_not_supported",
     "BEFORE failing": "NEW.views = (SELECT generate_series(1, 2)); RETURN NEW",
     "AFTER": "IF pg_trigger_depth() = 1 THEN UPDATE notes SET body = body || '!' WHERE id = NEW.id; END IF; RETURN NULL",
 }
