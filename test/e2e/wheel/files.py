@@ -1,8 +1,10 @@
 """Files as people save them give the table of a clean one, or a message that names the cause."""
 
+import csv
 import datetime
 import decimal
 import gzip
+import io
 import json
 import random
 import uuid
@@ -40,6 +42,7 @@ SAME_TABLE = {
     "title.csv": "Our prices\n" + CLEAN,
     "padded title.csv": "Our prices;;;;\n;;;;\n" + SEMICOLONS,
     "details.csv": "Exported,2024-05-01\nBy,Ann\n\n" + CLEAN,
+    "padded details.csv": "Exported,2024-05-01,,,\n,,,,\n" + CLEAN,
     "title with a comma.csv": "Prices, in euros, for shops, 2nd quarter\n\n" + CLEAN,
     "long comment.csv": "# made by a tool, for shops, by hand, do not edit, or else\n" + CLEAN,
     "comment.csv": "# made by a tool, version 2\n" + CLEAN,
@@ -64,6 +67,8 @@ REFUSED = {
     "negative.csv": (CLEAN + "-1,1,a,2,\n", "line 5", "negative"),
     "no header.csv": ("1,a\n2,b\n", "line 1", "'1' does not look like a name", "header_line"),
     "double spaced.csv": ("name,2023\r\r\na,1\r\r\nb,NA\r\r\nc,2\r\r\n", "line 1", "'2023'", "header_line"),
+    "header apart.csv": ("name,2023\n\na,NA\nb,1\n", "line 3", "below the header in line 1", "header_line"),
+    "words apart.csv": ("name,,town\n\nAnn,Lee,Rome\nBo,Li,Oslo\n", "line 3", "line 1", "header_line"),
     "two headers.csv": ("group,,other,\na,b,c,d\n1,2,3,4\n", "line 1", "header_line"),
     "same names.csv": ("a,b,a\n1,2,3\n", "columns 1 and 3", "'a'"),
     "two separators.csv": ("a,b;c\nd,e;f\n", "',' and ';'", "separator"),
@@ -188,6 +193,29 @@ def test_a_random_tsv_is_read_whole_or_asks_for_its_quoting(db, saved):
             db.load(path, quoting=quoting, **options)
         same([row[1:] for row in rows(db, "TABLE drawn ORDER BY id")], [*wanted, ("z",) * width], f"turn {turn}")
     assert outcomes >= {"read", "asked"}
+
+
+def test_a_random_text_that_looks_like_a_number_stays_or_gets_a_note(db, saved, capsys):
+    draw, outcomes = random.Random(1), set()
+    texts = (["1.10", "1.9"], ["2.50", "3.25"], ["1,2", "3"], ["12", "7"], ["true", "false"])
+    for turn in range(60):
+        quoting = draw.choice((csv.QUOTE_NONNUMERIC, csv.QUOTE_ALL, csv.QUOTE_MINIMAL))
+        separator, wanted = draw.choice(",;\t|"), draw.choice(texts)
+        written = io.StringIO()
+        writer = csv.writer(written, delimiter=separator, quoting=quoting)
+        before = [draw.choice(("a", 'say ""', "two\r\nlines", f"a{separator}b", "")) for _ in wanted]
+        writer.writerows([("before", "c", "n"), *((words, text, 5) for words, text in zip(before, wanted))])
+        found = loaded(db, saved(written.getvalue()), separator=separator, quoting=True)[1]
+        has_note = "column 'c'" in capsys.readouterr().err
+        stored = [text if isinstance(text, str) else json.dumps(text) for _, _, text, _ in found]
+        same([row[3] for row in found], [5, 5], f"turn {turn}")
+        if quoting == csv.QUOTE_NONNUMERIC:
+            same([row[2] for row in found], wanted, f"turn {turn}")
+        # Without quotes, nothing tells these from prices or from the numbers of a German spreadsheet.
+        is_usual = quoting == csv.QUOTE_MINIMAL and (wanted[0] == "2.50" or (wanted[0], separator) == ("1,2", ";"))
+        assert stored == wanted or has_note != is_usual, f"turn {turn}: {wanted} became {stored}"
+        outcomes.add((stored == wanted, has_note))
+    same(len(outcomes), 4)
 
 
 def test_an_append_changes_no_number(db, saved):

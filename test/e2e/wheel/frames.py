@@ -51,6 +51,8 @@ def test_the_objects_of_a_column_keep_their_own_types(db):
     same(columns(db, "objects"), "id bigint, about jsonb")
     same(stored, ['{"a": 1}', None, '{"b": "x"}', '{"a": [2.5]}'] * 2)
     same(frame["about"][0], {"a": 1}, "the caller's frame")
+    db.load(pandas.DataFrame({"about": [{"a": pandas.NA, "b": [pandas.NaT], "c": {1}}]}), table="absent")
+    same(rows(db, "SELECT about FROM absent"), [({"a": None, "b": [None], "c": [1]},)])
     noon = datetime.datetime(2024, 1, 2, 12, tzinfo=datetime.UTC)
     db.load(pandas.DataFrame({"a": [[{"x": 1}, {"y": 2}], [None, noon.date(), noon]]}), table="listed")
     same(

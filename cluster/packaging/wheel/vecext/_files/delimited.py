@@ -17,6 +17,7 @@ from .._progress import note, progress
 from .source import Options, Rows, Source, column_names, fault, shown
 from .survey import Survey, is_name
 from .text_file import TextFile
+from .values import MISSING
 
 _SEPARATORS = (",", ";", "\t", "|")
 _OFTEN_UNQUOTED = ("\t", "|")
@@ -26,6 +27,12 @@ _EXCEL_HINT = re.compile(r'"?sep=(.)"?\s*')
 _NAME_THE_HEADER = "Give the header's line in the option `header_line`, or 0 if there is none"
 
 Record = tuple[int, list[str]]
+
+
+class _Quoted(str):
+    """A cell that stood in quotes."""
+
+    __slots__ = ()
 
 
 def read(path: Path, options: Options, usual: str | None) -> Source:
@@ -41,11 +48,14 @@ def read(path: Path, options: Options, usual: str | None) -> Source:
     surveys = [Survey(name, parser.separator) for name in column_names(file.name, header)]
     count = 0
     with progress(f"reading {path.name}") as show:
-        for count, (number, cells) in enumerate(_body(parser, line, header), 1):
+        for count, (number, cells) in enumerate(_body(parser, line, header, marks_quotes=True), 1):
             for survey, cell in zip(surveys, cells):
                 if cell:
-                    survey.add_cell(number, cell)
+                    survey.add_cell(number, cell, is_quoted=type(cell) is _Quoted)
             show(count, None)
+    if any(survey.has_bare_values for survey in surveys):  # otherwise the file's writer quotes numbers too
+        for survey in surveys:
+            survey.take_quotes_for_text()
     kept = [place for place, survey in enumerate(surveys) if header[place] or not survey.is_empty]
     columns = [surveys[place].column(file.name, options) for place in kept]
 
@@ -86,10 +96,17 @@ class _Parser:
             advice = "Pass --quoting or --no-quoting, or in Python quoting=True or False"
             raise fault(self.file.name, f"line {unclear}", None, f"{doubt}. {advice}")
 
-    def records(self, first_line: int = 1) -> Iterator[Record]:
+    def records(self, first_line: int = 1, *, marks_quotes: bool = False) -> Iterator[Record]:
         """The first line and the cells of each. Spaces around a value of one line are no part of it."""
+        taken: list[str] = []
+
+        def lines() -> Iterator[str]:
+            for each in itertools.islice(self.file.lines(), first_line - 1, None):
+                taken.append(each)
+                yield each
+
         reader = csv.reader(
-            itertools.islice(self.file.lines(), first_line - 1, None),
+            lines(),
             delimiter=self.separator,
             quotechar=self._quote,
             quoting=csv.QUOTE_MINIMAL if self._quote else csv.QUOTE_NONE,
@@ -99,7 +116,11 @@ class _Parser:
         line = first_line
         try:
             for cells in reader:
-                yield line, [_tidy(cell) for cell in cells]
+                if marks_quotes and self._quote and '"' in taken[0]:
+                    yield line, list(_marked(cells, "".join(taken), self.separator))
+                else:
+                    yield line, [_tidy(cell) for cell in cells]
+                taken.clear()
                 line = first_line + reader.line_num
         except csv.Error as error:
             advice = "A value that begins with a quote must end with one, and quotes within it are doubled"
@@ -125,6 +146,17 @@ def _may_be_rows(cells: list[str], separator: str) -> bool:
 
 def _tidy(cell: str) -> str:
     return cell.replace("\r\n", "\n").replace("\r", "\n") if "\n" in cell or "\r" in cell else cell.strip()
+
+
+def _marked(cells: list[str], written: str, separator: str) -> Iterator[str]:
+    """The tidy cells of a record. The csv module does not tell which had quotes, but their lengths lead to each."""
+    start = 0
+    for cell in cells:
+        while separator != " " and written.startswith(" ", start):
+            start += 1
+        is_quoted = written.startswith('"', start)
+        start += len(cell) + (cell.count('"') + 2 if is_quoted else 0) + 1
+        yield _Quoted(_tidy(cell)) if is_quoted else _tidy(cell)
 
 
 def _usual_width(sample: list[Record]) -> tuple[int, int]:
@@ -182,8 +214,12 @@ def _header(parser: _Parser, line: int | None) -> Record:
     filled = {number for number, cells in sample if any(cells)}
     is_double_spaced = not any(number + 1 in filled for number in filled)
     adjacent = above if is_double_spaced else itertools.takewhile(any, reversed(above))
-    if any(sum(map(bool, cells)) > 1 and not re.match("#.", cells[0]) for cells in adjacent):
+    if any(map(_has_columns, adjacent)):
         header, above = first, []
+    rival = next((number for number, cells in sample if _has_columns(cells) and len(cells) == len(header[1])), None)
+    if rival and rival < header[0] and not _stands_out(header, sample):
+        doubt = f"this may be the header, or a row below the header in line {rival}"
+        raise fault(name, f"line {header[0]}", None, f"{doubt}. {_NAME_THE_HEADER}")
     if value := next((cell for cell in header[1] if not is_name(cell)), None):
         raise fault(name, f"line {header[0]}", None, f"{shown(value)} does not look like a name. {_NAME_THE_HEADER}")
     if any(map(any, above)):
@@ -191,6 +227,21 @@ def _header(parser: _Parser, line: int | None) -> Record:
     elif _lacks_names(header, sample):
         raise fault(name, f"line {header[0]}", None, f"a column with values has no name. {_NAME_THE_HEADER}")
     return header
+
+
+def _has_columns(cells: list[str]) -> bool:
+    """Unlike a title or a comment."""
+    return sum(map(bool, cells)) > 1 and not re.match("#.", cells[0])
+
+
+def _stands_out(header: Record, sample: list[Record]) -> bool:
+    """Whether it has a word above a column that has only values such as numbers."""
+    below = [cells for number, cells in sample if number > header[0] and cells != header[1]]
+    for place, word in enumerate(header[1]):
+        present = [cell for cells in below for cell in cells[place : place + 1] if cell.lower() not in MISSING]
+        if word.lower() not in MISSING and present and not any(map(is_name, present)):
+            return True
+    return False
 
 
 def _has_title(parser: _Parser, sample: list[Record]) -> bool:
@@ -220,10 +271,10 @@ def _lacks_names(header: Record, sample: list[Record]) -> bool:
     return any(cells[place] for cells in below for place in unnamed if place < len(cells))
 
 
-def _body(parser: _Parser, header_line: int, header: list[str]) -> Iterator[Record]:
+def _body(parser: _Parser, header_line: int, header: list[str], *, marks_quotes: bool = False) -> Iterator[Record]:
     width = len(header)
     named = max((place for place, name in enumerate(header, 1) if name), default=width)
-    for number, cells in parser.records(header_line or 1):
+    for number, cells in parser.records(header_line or 1, marks_quotes=marks_quotes):
         if number == header_line or not any(cells) or (width > 1 and cells == header):
             continue
         if len(cells) < named or any(cells[width:]):

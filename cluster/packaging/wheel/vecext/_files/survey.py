@@ -47,6 +47,8 @@ _TYPES = (
 _FRACTIONS: dict[type, str] = {float: "point", decimal.Decimal: "precise_point"}
 _TEXTS = ("text", "code", "list")
 _STRING_FORMS = ("uuid", "date", "timestamp", "timestamptz", "list", "vector")
+_NUMBERS = ("bigint", "float8", "numeric")
+_DECIMALS = ("point", "point_or_thousands", "comma", "comma_or_thousands")
 _UNCLEAR = {
     "comma_or_thousands": "whose comma may mark decimals or thousands",
     "point_or_thousands": "whose point may mark decimals or thousands",
@@ -78,6 +80,10 @@ class Survey:
         self._counts: Counter[str] = Counter()
         self._examples: dict[str, str] = {}
         self._lengths: Counter[int] = Counter()
+        self._is_quoted_text = False
+        self._decimal_places: set[int] = set()
+        self._padded: str | None = None  # an example with a zero that no number needs, such as 1.10
+        self.has_bare_values = False  # without quotes, and not missing
 
     @property
     def is_empty(self) -> bool:
@@ -89,8 +95,19 @@ class Survey:
         present = sum(self._counts.values()) - self._counts["missing"]
         return "vector" in self._counts and 2 * sum(self._lengths.values()) >= present
 
-    def add_cell(self, line: int, cell: str) -> None:
-        self._count(self.form_of_text(cell), line, cell)
+    def add_cell(self, line: int, cell: str, *, is_quoted: bool = False) -> None:
+        form = self.form_of_text(cell)
+        self._count(form, line, cell)
+        if not is_quoted and form != "missing":
+            self.has_bare_values = True
+        if form in _DECIMALS and (places := cell.replace(",", ".").partition(".")[2]).isdigit():
+            self._decimal_places.add(len(places))
+            if not self._padded and places.endswith("0") and len(places) > 1:
+                self._padded = f"line {line} has {shown(cell)}"
+
+    def take_quotes_for_text(self) -> None:
+        """Call it after the last cell. As in JSON, a column with quotes around all its numbers has texts."""
+        self._is_quoted_text = not self.has_bare_values
 
     def add_json(self, line: int, value: Any) -> None:
         self._count(self._form_of_json(value), line, value)
@@ -100,6 +117,11 @@ class Survey:
         commas = forms & {"comma", "precise_comma"}
         has_commas = bool(commas) and forms - commas <= {"short", "comma_or_thousands"} and self._separator != ","
         kind = wanted or (("numeric" if "precise_comma" in forms else "float8") if has_commas else self._type(forms))
+        if not wanted and self._is_quoted_text and kind in (*_NUMBERS, "boolean"):
+            note(f"{source}: the column {self.name!r} stays text, because it has quotes and other values have none")
+            return values.column(self.name, "text")
+        if not wanted and kind in _NUMBERS and (reason := self._other_reading(has_commas=has_commas)):
+            note(f"{source}: the column {self.name!r} becomes numbers, but {reason}. The option `types` can keep texts")
         if wanted and not options.is_chosen(self.name) and (doubt := self._doubt(forms, kind)):
             raise InputError(f"{source}, column {self.name!r}: {doubt}. The option `types` makes it a {kind} anyway")
         if kind == "text" and not wanted and (reason := self._surprise(forms)):
@@ -107,8 +129,7 @@ class Survey:
         if kind == "vector":
             # The most frequent length, so that the error names the odd row, even if that is the first.
             return values.column(self.name, kind, max(self._lengths, key=self._lengths.__getitem__, default=0))
-        is_number = kind in ("bigint", "float8", "numeric")
-        column = values.column(self.name, kind, decimal_mark="," if has_commas and is_number else ".")
+        column = values.column(self.name, kind, decimal_mark="," if has_commas and kind in _NUMBERS else ".")
         return dataclasses.replace(column, convert=values.json_text) if kind == "jsonb" and self._separator else column
 
     def form_of_text(self, cell: str) -> str:
@@ -167,8 +188,16 @@ class Survey:
 
     def _doubt(self, forms: set[str], kind: str) -> str | None:
         """Why a column may not mean the numbers that this type would read."""
-        if kind in ("bigint", "float8", "numeric") and self._is_point_unclear(forms):
+        if kind in _NUMBERS and self._is_point_unclear(forms):
             return f"{self._examples['point_or_thousands']}, {_UNCLEAR['point_or_thousands']}"
+        return None
+
+    def _other_reading(self, *, has_commas: bool) -> str | None:
+        """Why a column of numbers may have versions or lists. Programs print one number of places, or no last zero."""
+        if self._padded and (len(self._decimal_places) > 1 or not self.has_bare_values):
+            return f"{self._padded}, whose last zero is lost"
+        if has_commas and (self._separator != ";" or not self.has_bare_values):
+            return f"{self._examples.get('comma') or self._examples['precise_comma']}, whose comma marks decimals then"
         return None
 
     def _surprise(self, forms: set[str]) -> str | None:

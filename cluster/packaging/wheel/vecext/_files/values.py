@@ -9,6 +9,7 @@ import json
 import math
 import re
 import struct
+import sys
 import uuid
 from collections.abc import Callable
 from typing import Any
@@ -84,11 +85,13 @@ def parse_json(printed: str) -> Any:
 
 
 def as_json(value: Any) -> str:
-    """Unlike json.dumps(), it keeps the digits of a Decimal, and writes NaN as null."""
+    """Unlike json.dumps(), it keeps the digits of a Decimal, and writes NaN and the missing values of pandas as null."""
     value = value.tolist() if hasattr(value, "tolist") else value  # NumPy's arrays and numbers
+    if (pandas := sys.modules.get("pandas")) and (value is pandas.NA or value is pandas.NaT):
+        return "null"
     if isinstance(value, dict):
         return "{" + ", ".join(f"{as_json(str(key))}: {as_json(each)}" for key, each in value.items()) + "}"
-    if isinstance(value, (list, tuple)):
+    if isinstance(value, (list, tuple, set, frozenset)):
         return "[" + ", ".join(map(as_json, value)) + "]"
     if isinstance(value, (float, decimal.Decimal)):
         return str(value) if decimal.Decimal(value).is_finite() else "null"
