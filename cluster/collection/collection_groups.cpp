@@ -59,9 +59,10 @@ Walks walks(const model::QueryGroupsRequest &groups, const ShardReads &reads)
 	return reads.are_of_one_shard() ? Walks::kOneShard : Walks::kShards;
 }
 
-/* What groups were found without: payload and vectors of their hits. */
-void select(const ShardReads &reads, const shard::Selection &selection, std::vector<model::PointGroup> *groups)
+/* What groups were found without: payload and vectors of their hits. Hits that no longer pass the filter leave. */
+void select(const ShardReads &reads, const QueryRequest &query, std::vector<model::PointGroup> *groups)
 {
+	const shard::Selection selection{query.with_payload, query.with_vectors};
 	if (selection.payload.kind == model::PayloadSelection::kNone &&
 		selection.vectors.kind == model::VectorSelection::kNone)
 		return;
@@ -73,7 +74,7 @@ void select(const ShardReads &reads, const shard::Selection &selection, std::vec
 			ids.push_back(hit.id);
 	}
 	std::map<model::PointId, model::Record> records;
-	for (model::Record &record : reads.retrieve(ids, selection, keys))
+	for (model::Record &record : reads.retrieve(ids, selection, keys, borrowed(query.filter)))
 		records.emplace(record.id, std::move(record));
 	for (model::PointGroup &group : *groups) {
 		std::erase_if(group.hits, [&](const ScoredPoint &hit) { return !records.contains(hit.id); });
@@ -137,7 +138,7 @@ std::vector<model::PointGroup> Collection::query_groups(const model::QueryGroups
 			return queries::execute(plan, reads, context_.pool->size()).front();
 		};
 		auto groups = search_groups(request, order_of(request.query, state.schema), plain_query, walks(request, reads));
-		select(reads, {request.query.with_payload, request.query.with_vectors}, &groups);
+		select(reads, request.query, &groups);
 		return groups;
 	};
 	const std::shared_ptr<Collection> other = request.with_lookup ? find(request.with_lookup->collection) : nullptr;

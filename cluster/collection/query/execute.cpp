@@ -5,7 +5,8 @@
 
 #include <algorithm>
 #include <atomic>
-#include <cassert>
+#include <iterator>
+#include <span>
 #include <utility>
 
 #include "base/scheduling/parallel.h"
@@ -31,62 +32,81 @@ bool selects_nothing(const shard::Selection &selection)
 		   selection.vectors.kind == model::VectorSelection::kNone;
 }
 
-/* Scores that a stage computed here: the threshold itself is kept, then the page. */
-ScoredList page_of(const Stage &stage, ScoredList points)
+/* Adds the stage's selection to points with different ids, by a second read. Points that are gone by now, or no longer
+ * pass the filters, are left out. */
+ScoredList with_selection(const ShardReads &reads, const Stage &stage, ScoredList points)
+{
+	if (selects_nothing(stage.selection) || points.empty())
+		return points;
+	std::vector<PointId> ids;
+	for (const model::ScoredPoint &point : points)
+		ids.push_back(point.id);
+	PointKeys keys;
+	note_keys(points, &keys);
+	std::vector<model::Record> records = reads.retrieve(ids, stage.selection, keys, merged(stage.filters));
+	size_t found = 0;
+	ScoredList selected;
+	for (model::ScoredPoint &point : points) {
+		if (found == records.size() || records[found].id != point.id)
+			continue;
+		model::Record &record = records[found++];
+		point.payload = std::move(record.payload);
+		point.vectors = std::move(record.vectors);
+		selected.push_back(std::move(point));
+	}
+	return selected;
+}
+
+/* Scores that a stage computed here: the threshold itself is kept, then the page. Later points take the places of those
+ * that have changed. */
+ScoredList page_of(const ShardReads &reads, const Stage &stage, ScoredList points)
 {
 	if (stage.score_threshold)
 		std::erase_if(points, [&](const auto &point) { return point.score < *stage.score_threshold; });
 	drop_first(&points, stage.offset);
-	if (points.size() > stage.limit)
-		points.resize(stage.limit);
-	return points;
+	ScoredList page;
+	for (std::span rest(points); !rest.empty() && page.size() < stage.limit;) {
+		const std::span next = rest.first(std::min<uint64_t>(stage.limit - page.size(), rest.size()));
+		rest = rest.subspan(next.size());
+		ScoredList taken(std::move_iterator(next.begin()), std::move_iterator(next.end()));
+		std::ranges::move(with_selection(reads, stage, std::move(taken)), std::back_inserter(page));
+	}
+	return page;
 }
 
-ScoredList diverse(const ShardReads &reads, const Stage &stage, const MmrStep &mmr, ScoredList candidates)
-{
-	ScoredList chosen =
-		chosen_by_mmr(mmr, std::move(candidates), saturating_sum(stage.limit, stage.offset), reads.deadline());
-	drop_first(&chosen, stage.offset);
-	return with_selection(reads, stage.selection, std::move(chosen));
-}
-
+/* MMR gives no selection. */
 ScoredList from_shards(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &sources)
 {
-	return stage.sources.empty() ? search_shards(reads, stage) : search_among(reads, stage, sources);
-}
-
-/* Reads the selection of points with different ids. False if one of them is gone, or no longer passes the filters. */
-bool fill_page(const ShardReads &reads, const Stage &stage, ScoredList *page)
-{
-	if (page->empty())
-		return true;
-	std::vector<model::Record> records =
-		reads.among({*page}).scroll({std::nullopt, page->size(), merged(stage.filters), stage.selection});
-	if (records.size() < page->size())
-		return false;
-	for (model::ScoredPoint &point : *page) {
-		const auto record = std::ranges::lower_bound(records, point.id, std::less{}, &model::Record::id);
-		assert(record != records.end() && record->id == point.id);
-		point.payload = std::move(record->payload);
-		point.vectors = std::move(record->vectors);
+	ScoredList found = stage.sources.empty() ? search_shards(reads, stage) : search_among(reads, stage, sources);
+	if (const auto *mmr = std::get_if<MmrStep>(&stage.step)) {
+		found = chosen_by_mmr(*mmr, std::move(found), saturating_sum(stage.limit, stage.offset), reads.deadline());
+		drop_first(&found, stage.offset);
 	}
-	return true;
+	return found;
 }
 
-/* Several shards would each send all points before a far offset, with their payloads and vectors. So the page is found
- * first, and filled by a second read. If its points keep changing in between, one read does both. So it does for an
- * order by a field, whose values must agree with the payloads. */
-ScoredList page_from_shards(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &sources)
+/* Several shards would each send all points before a far offset, with their payloads and vectors. An order by a field
+ * accepts that, because its values must agree with the payloads. */
+bool selects_afterwards(const ShardReads &reads, const Stage &stage)
+{
+	return std::holds_alternative<MmrStep>(stage.step) ||
+		   (stage.offset > stage.limit && !reads.are_of_one_shard() && !selects_nothing(stage.selection) &&
+			!std::holds_alternative<model::OrderByQuery>(stage.step));
+}
+
+/* The search is repeated if its page changes before the second read. If that goes on, one read does both where it can. */
+ScoredList found_then_selected(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &sources)
 {
 	constexpr int kAttempts = 3;
-	if (stage.offset <= stage.limit || reads.are_of_one_shard() || selects_nothing(stage.selection) ||
-		std::holds_alternative<model::OrderByQuery>(stage.step))
-		return from_shards(reads, stage, sources);
+	const bool needs_second_read = std::holds_alternative<MmrStep>(stage.step);
 	Stage bare = stage;
 	bare.selection = {};
-	for (int attempt = 0; attempt < kAttempts; attempt++) {
+	for (int attempt = 1; attempt <= kAttempts; attempt++) {
 		scheduling::MemoryStage memory;
-		if (ScoredList page = from_shards(reads, bare, sources); fill_page(reads, stage, &page))
+		ScoredList page = from_shards(reads, bare, sources);
+		const size_t found = page.size();
+		page = with_selection(reads, stage, std::move(page));
+		if (page.size() == found || (needs_second_read && attempt == kAttempts))
 			return page;
 		memory.keep(0);
 	}
@@ -97,12 +117,11 @@ ScoredList page_from_shards(const ShardReads &reads, const Stage &stage, const s
 ScoredList run_stage(const ShardReads &reads, const Stage &stage, const std::vector<ScoredList> &sources)
 {
 	if (const auto *fusion = std::get_if<model::FusionQuery>(&stage.step))
-		return with_selection(reads, stage.selection, page_of(stage, fused(*fusion, sources)));
+		return page_of(reads, stage, fused(*fusion, sources));
 	if (const auto *step = std::get_if<FormulaStep>(&stage.step))
-		return with_selection(reads, stage.selection, page_of(stage, rescored(*step->formula, sources, reads)));
-	if (const auto *mmr = std::get_if<MmrStep>(&stage.step))
-		return diverse(reads, stage, *mmr, from_shards(reads, stage, sources));
-	return page_from_shards(reads, stage, sources);
+		return page_of(reads, stage, rescored(*step->formula, sources, reads));
+	return selects_afterwards(reads, stage) ? found_then_selected(reads, stage, sources)
+											: from_shards(reads, stage, sources);
 }
 
 /* Places of the stages of each height. */
@@ -154,29 +173,6 @@ std::vector<ScoredList> execute(const Plan &plan, const ShardReads &reads, size_
 			add_prefetch_scores(plan, plan.stages[root], results, &roots.back());
 	}
 	return roots;
-}
-
-ScoredList with_selection(const ShardReads &reads, const shard::Selection &selection, ScoredList points)
-{
-	if (selects_nothing(selection) || points.empty())
-		return points;
-	std::vector<PointId> ids;
-	for (const model::ScoredPoint &point : points)
-		ids.push_back(point.id);
-	PointKeys keys;
-	note_keys(points, &keys);
-	std::vector<model::Record> records = reads.retrieve(ids, selection, keys);
-	size_t found = 0;
-	ScoredList selected;
-	for (model::ScoredPoint &point : points) {
-		if (found == records.size() || records[found].id != point.id)
-			continue;
-		model::Record &record = records[found++];
-		point.payload = std::move(record.payload);
-		point.vectors = std::move(record.vectors);
-		selected.push_back(std::move(point));
-	}
-	return selected;
 }
 
 } /* namespace vecext::collection::queries */

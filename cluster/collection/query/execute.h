@@ -20,7 +20,4 @@ using ScoredList = std::vector<model::ScoredPoint>;
 /* The lists of the roots. */
 std::vector<ScoredList> execute(const Plan &plan, const ShardReads &reads, size_t width);
 
-/* Adds what the selection asks for; points that are gone by now are left out. */
-ScoredList with_selection(const ShardReads &reads, const shard::Selection &selection, ScoredList points);
-
 } /* namespace vecext::collection::queries */

@@ -10,6 +10,7 @@
 #include <set>
 #include <tuple>
 
+#include "collection/query/filters.h"
 #include "collection/query/page.h"
 #include "collection/query/shard_calls.h"
 #include "model/error.h"
@@ -65,6 +66,17 @@ std::map<const shard::ReadPart *, std::vector<PointId>> owners_of(const std::vec
 		}
 	}
 	return owners;
+}
+
+template <class Read> void restrict_to(std::vector<PointId> ids, Read *read)
+{
+	read->ids = std::move(ids);
+}
+
+void restrict_to(std::vector<PointId> ids, shard::ScrollPage *page)
+{
+	page->limit = ids.size();
+	page->filter = std::make_shared<const model::Filter>(queries::only_ids({page->filter}, std::move(ids)));
 }
 
 model::PayloadFieldType order_type(const shard::ShardSchema &schema, const std::string &path)
@@ -207,7 +219,7 @@ typename Read::Answer ShardReads::ask_owners(const std::vector<PointId> &ids, co
 	std::vector<const shard::ReadPart *> asked;
 	ShardCalls<shard::ReadAnswer> calls;
 	for (auto &owner : owners_of(parts_, ids, keys)) {
-		std::get<Read>(requests.emplace_back(read)).ids = std::move(owner.second);
+		restrict_to(std::move(owner.second), &std::get<Read>(requests.emplace_back(read)));
 		asked.push_back(owner.first);
 		const auto begin = [&] {
 			return shards_.all().at(asked.back()->shard)->read(schema_, requests.back(), options_);
@@ -226,9 +238,10 @@ typename Read::Answer ShardReads::ask_owners(const std::vector<PointId> &ids, co
 }
 
 std::vector<Record> ShardReads::retrieve(const std::vector<PointId> &ids, const shard::Selection &selection,
-										 const PointKeys &keys) const
+										 const PointKeys &keys, const shard::SharedFilter &filter) const
 {
-	std::vector<Record> found = ask_owners(ids, keys, shard::Retrieval{{}, selection});
+	std::vector<Record> found = filter ? ask_owners(ids, keys, shard::ScrollPage{std::nullopt, 0, filter, selection})
+									   : ask_owners(ids, keys, shard::Retrieval{{}, selection});
 	std::map<PointId, Record *> by_id;
 	for (Record &record : found)
 		by_id[record.id] = &record;

@@ -34,10 +34,10 @@ public:
 	const shard::ReadOptions &options() const { return options_; }
 	model::Deadline deadline() const { return options_.deadline; }
 
-	/* In the order of the ids; those that are not there are left out, and so are
+	/* In the order of the ids; those that are not there or fail the filter are left out, and so are
 	 * second mentions. */
 	std::vector<model::Record> retrieve(const std::vector<model::PointId> &ids, const shard::Selection &selection,
-										const PointKeys &keys = {}) const;
+										const PointKeys &keys = {}, const shard::SharedFilter &filter = nullptr) const;
 
 	/* In any order; points that are not there are left out. */
 	std::vector<shard::PointFacts> facts(const shard::FactsRead &read, const PointKeys &keys) const;

@@ -148,11 +148,15 @@ def test_updates_and_searches_through_all_peers_survive_changes_of_columns(peers
     assert all(writer.result() for writer in writers)
 
 
-def test_a_far_page_is_full_and_passes_its_filter_while_points_change(a, b, c):
+def test_a_page_is_full_and_passes_its_filter_while_points_change(a, b, c):
     paged, done = "/collections/paged", threading.Event()
     a.put(paged, {"vectors": {"v": {"size": 2, "distance": "Dot"}}, "shard_number": 3})
     a.put(f"{paged}/points?wait=true", points(range(120), owner="mine"))
-    mine = {"filter": {"must": [{"key": "owner", "match": {"value": "mine"}}]}, "offset": 30, "with_payload": True}
+    mine = {"filter": {"must": [{"key": "owner", "match": {"value": "mine"}}]}, "with_payload": True}
+    ranked = {"prefetch": [QUERY | {"limit": 100}]}
+    full = [QUERY | {"offset": 30}, {"offset": 30}, ranked | {"query": {"fusion": "rrf"}}]
+    full.append(ranked | {"query": {"formula": "$score"}, "offset": 11})
+    diverse = QUERY | {"query": {"nearest": [1, 1], "mmr": {}}}
 
     def change_odd_points(draw):
         while not done.is_set():
@@ -165,9 +169,13 @@ def test_a_far_page_is_full_and_passes_its_filter_while_points_change(a, b, c):
     with ThreadPoolExecutor(2) as threads:
         writers = [threads.submit(change_odd_points, random.Random(seed)) for seed in (1, 2)]
         try:
-            for query in (QUERY, {}) * 50:
+            for query in full * 30:
                 page = c.post(f"{paged}/points/query", query | mine)["points"]
-                tap.same([point["payload"] for point in page], [{"owner": "mine"}] * 10)
+                tap.same([point["payload"] for point in page], [{"owner": "mine"}] * 10, query)
+            for _ in range(30):
+                groups = c.post(f"{paged}/points/query/groups", QUERY | mine | {"group_by": "owner", "group_size": 10})
+                hits = c.post(f"{paged}/points/query", diverse | mine)["points"] + groups["groups"][0]["hits"]
+                tap.same({point["payload"]["owner"] for point in hits}, {"mine"})
         finally:
             done.set()
     for writer in writers:
