@@ -7,6 +7,8 @@
 
 #include <algorithm>
 
+#include "base/scheduling/retries.h"
+
 namespace vecext::embedding {
 
 namespace {
@@ -16,6 +18,13 @@ constexpr std::string_view kProbeText = "A short test.";
 
 constexpr std::chrono::milliseconds kFirstPause{500}, kLongestPause{60'000};
 
+std::chrono::milliseconds pause_asked_by(const model::Error &error)
+{
+	const std::chrono::duration<double> asked(error.retry_after_seconds.value_or(0));
+	return std::chrono::duration_cast<std::chrono::milliseconds>(
+		std::min<std::chrono::duration<double>>(asked, kLongestPause));
+}
+
 } /* namespace */
 
 std::chrono::milliseconds pause_after(unsigned failures)
@@ -24,19 +33,17 @@ std::chrono::milliseconds pause_after(unsigned failures)
 	return std::min(kFirstPause * (1 << std::min(failures - 1, kMostDoublings)), kLongestPause);
 }
 
-ModelCalls::ModelCalls(const config::InferenceModel &settings, inference::Embedder &embedder, const Registry &registry)
-	: model_(settings.name), embedder_(embedder), registry_(registry),
+ModelCalls::ModelCalls(const config::InferenceModel &settings, inference::Embedder &embedder, const Registry &registry,
+					   const std::atomic<bool> &is_stopping)
+	: model_(settings.name), embedder_(embedder), registry_(registry), is_stopping_(is_stopping),
 	  most_rows_(std::max<size_t>(settings.batch_size, 2) - 1), batch_size_(most_rows_)
 {
 }
 
 void ModelCalls::begin_outage(const model::Error &error)
 {
-	const std::chrono::duration<double> asked(error.retry_after_seconds.value_or(0));
-	const auto wanted = std::chrono::duration_cast<std::chrono::milliseconds>(
-		std::min<std::chrono::duration<double>>(asked, kLongestPause));
 	outage_ = error;
-	outage_until_ = Clock::now() + std::max(pause_after(++outages_), wanted);
+	outage_until_ = Clock::now() + std::max(pause_after(++outages_), pause_asked_by(error));
 	throw model::Error(error);
 }
 
@@ -50,9 +57,23 @@ void ModelCalls::check_probe(const EmbeddedColumn &column, const model::DenseVec
 			"The service of model `{}` now returns other vectors than before. A new model needs a new column", model_));
 }
 
+std::vector<model::DenseVector> ModelCalls::call(const std::vector<std::string_view> &texts, Patience patience)
+{
+	scheduling::Retries retries(Clock::now() + 2 * kLongestPause, {kFirstPause, kLongestPause}, &is_stopping_);
+	for (;;) {
+		try {
+			return embedder_.embed_texts(model_, texts, inference::Purpose::kUpdate, model::kNoDeadline);
+		} catch (const model::Error &error) {
+			if (patience == Patience::kNone || error.kind() != model::ErrorKind::kRateLimited ||
+				!retries.pause(pause_asked_by(error)))
+				throw;
+		}
+	}
+}
+
 /* Returns a failure that may be the rows' fault. */
 std::optional<model::Error> ModelCalls::try_call(const EmbeddedColumn &column, std::span<StaleRow> rows,
-												 bool with_probe)
+												 bool with_probe, Patience patience)
 {
 	if (outage_ && Clock::now() < outage_until_)
 		throw model::Error(*outage_);
@@ -61,13 +82,10 @@ std::optional<model::Error> ModelCalls::try_call(const EmbeddedColumn &column, s
 		texts.emplace_back(*row.input);
 	std::vector<model::DenseVector> vectors;
 	try {
-		vectors = embedder_.embed_texts(model_, texts, inference::Purpose::kUpdate, model::kNoDeadline);
+		vectors = call(texts, patience);
 	} catch (const model::Error &error) {
-		const bool is_limited = error.kind() == model::ErrorKind::kRateLimited;
-		/* A batch that is still refused after a minute may exceed a whole minute's quota of tokens. */
-		if (is_limited && is_rate_limited() && rows.size() > 1 && pause_after(outages_ + 1) == kLongestPause)
-			batch_size_ = rows.size() / 2;
-		if (rows.empty() || is_limited)
+		const bool has_lasted = is_rate_limited() && pause_after(outages_ + 1) == kLongestPause;
+		if (rows.empty() || (error.kind() == model::ErrorKind::kRateLimited && !has_lasted))
 			begin_outage(error);
 		return error;
 	}
@@ -82,7 +100,7 @@ std::optional<model::Error> ModelCalls::try_call(const EmbeddedColumn &column, s
 
 void ModelCalls::probe(const EmbeddedColumn &column)
 {
-	try_call(column, {}, true);
+	try_call(column, {}, true, Patience::kWaitForQuota);
 }
 
 /* A probe has just passed. Some services take only one text at a time. */
@@ -90,7 +108,7 @@ bool ModelCalls::embed_alone(const EmbeddedColumn &column, StaleRow *row)
 {
 	constexpr int kAttempts = 2;
 	for (int attempt = 1;; attempt++) {
-		const std::optional<model::Error> failure = try_call(column, {row, 1}, false);
+		const std::optional<model::Error> failure = try_call(column, {row, 1}, false, Patience::kWaitForQuota);
 		if (!failure)
 			return true;
 		probe(column);
@@ -105,7 +123,7 @@ bool ModelCalls::embed_alone(const EmbeddedColumn &column, StaleRow *row)
 std::optional<size_t> ModelCalls::embed_some(const EmbeddedColumn &column, std::span<StaleRow> rows)
 {
 	rows = rows.first(std::min(rows.size(), batch_size_));
-	if (!try_call(column, rows, true)) {
+	if (!try_call(column, rows, true, Patience::kNone)) {
 		batch_size_ = std::min(batch_size_ + batch_size_ / 4 + 1, most_rows_);
 		return rows.size();
 	}

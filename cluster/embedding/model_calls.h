@@ -3,9 +3,12 @@
  *
  * Each call carries a short fixed text, the *probe*. Its vector shows that the service still has the column's model.
  * After a failure, the probe goes alone. If it fails too, the service is down. Otherwise the batches are halved, until
- * they pass or one row is left to blame. For one thread.
+ * they pass or one row is left to blame. A 429 counts as such a failure once it has lasted a minute, because a batch may
+ * exceed a whole minute's quota. For one thread.
  */
 #pragma once
+
+#include <atomic>
 
 #include "embedding/stale_rows.h"
 #include "inference/embedder.h"
@@ -14,8 +17,9 @@ namespace vecext::embedding {
 
 class ModelCalls {
 public:
-	/* All three outlive it. `embedder` makes no retries of its own. */
-	ModelCalls(const config::InferenceModel &settings, inference::Embedder &embedder, const Registry &registry);
+	/* All four outlive it. `embedder` makes no retries of its own. `is_stopping` ends its waits. */
+	ModelCalls(const config::InferenceModel &settings, inference::Embedder &embedder, const Registry &registry,
+			   const std::atomic<bool> &is_stopping);
 
 	/* The rows of the next call. It shrinks after a failure, and grows back slowly. */
 	size_t batch_size() const { return batch_size_; }
@@ -37,7 +41,12 @@ public:
 private:
 	using Clock = std::chrono::steady_clock;
 
-	std::optional<model::Error> try_call(const EmbeddedColumn &column, std::span<StaleRow> rows, bool with_probe);
+	/* Finding the blame takes several calls in a row, so those wait out a 429. */
+	enum class Patience : uint8_t { kNone, kWaitForQuota };
+
+	std::vector<model::DenseVector> call(const std::vector<std::string_view> &texts, Patience patience);
+	std::optional<model::Error> try_call(const EmbeddedColumn &column, std::span<StaleRow> rows, bool with_probe,
+										 Patience patience);
 	bool embed_alone(const EmbeddedColumn &column, StaleRow *row);
 	void check_probe(const EmbeddedColumn &column, const model::DenseVector &vector) const;
 	[[noreturn]] void begin_outage(const model::Error &error);
@@ -45,6 +54,7 @@ private:
 	const std::string &model_;
 	inference::Embedder &embedder_;
 	const Registry &registry_;
+	const std::atomic<bool> &is_stopping_;
 	const size_t most_rows_;
 	size_t batch_size_;
 

@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
+#include <utility>
 
 #include "postgres/sql_error.h"
 
@@ -20,23 +22,29 @@ constexpr std::chrono::milliseconds kPollPeriod{500};
 /* A lap passes over refused rows, and over dead ones that an old snapshot keeps. Such looks get a tenth of the time. */
 constexpr int kPausePerLook = 10;
 
-/* A trigger can raise anything. So all errors count, but those of connections, transactions and resources. Those of
- * privileges, names and states concern the whole table, unless a trigger raises them itself. */
-bool is_fault_of_row(const model::Error &error)
+/* If a trigger rejects so many rows and lets none pass, it rejects the whole table. */
+constexpr size_t kRowsThatSpeakForTable = 8;
+
+/* Unset if the error is no fault of a row. A trigger can raise anything, so all errors count but those of connections,
+ * transactions and resources. Those of privileges, names and states concern the whole table, unless a trigger raises
+ * them itself. Even then they may soon end. */
+std::optional<Blame> blame_of_row(const model::Error &error)
 {
 	constexpr std::array<std::string_view, 7> kPassing = {"", "08", "25", "40", "53", "57", "58"};
 	constexpr std::array<std::string_view, 5> kOfTable = {"0A", "28", "3F", "42", "55"};
 	const std::string_view error_class = std::string_view(error.sqlstate()).substr(0, 2);
+	if (std::ranges::count(kPassing, error_class) > 0)
+		return std::nullopt;
 	if (std::ranges::count(kOfTable, error_class) == 0)
-		return std::ranges::count(kPassing, error_class) == 0;
+		return Blame::kCertain;
 	const auto *reported = dynamic_cast<const postgres::SqlError *>(&error);
-	return reported && reported->is_from_raise;
+	return reported && reported->is_from_raise ? std::optional(Blame::kLikely) : std::nullopt;
 }
 
 } /* namespace */
 
 ModelWorker::ModelWorker(const config::InferenceModel &settings, Workshop &workshop)
-	: settings_(settings), workshop_(workshop), calls_(settings, workshop.embedder, workshop.registry)
+	: settings_(settings), workshop_(workshop), calls_(settings, workshop.embedder, workshop.registry, is_stopping_)
 {
 	task_.start({.name = "embed " + settings.name, .period = kPollPeriod}, [this] { step(); });
 }
@@ -146,6 +154,7 @@ void ModelWorker::write(Progress *progress)
 void ModelWorker::write_or_refuse(const EmbeddedColumn &column, std::span<const StaleRow> rows) const
 {
 	std::vector<std::span<const StaleRow>> parts = {rows};
+	std::vector<std::pair<const StaleRow *, model::Error>> suspects;
 	while (!parts.empty()) {
 		const std::span<const StaleRow> part = parts.back();
 		parts.pop_back();
@@ -154,14 +163,21 @@ void ModelWorker::write_or_refuse(const EmbeddedColumn &column, std::span<const 
 				workshop_.registry.refuse(
 					column, changed, "A trigger changes the text or the vector, or skips the update", Blame::kCertain);
 		} catch (const model::Error &error) {
-			if (!is_fault_of_row(error))
+			const std::optional<Blame> blame = blame_of_row(error);
+			if (!blame)
 				throw;
-			if (part.size() == 1)
+			if (part.size() > 1)
+				parts.insert(parts.end(), {part.subspan(part.size() / 2), part.first(part.size() / 2)});
+			else if (blame == Blame::kCertain)
 				workshop_.registry.refuse(column, part.front(), model::bare_text(error), Blame::kCertain);
 			else
-				parts.insert(parts.end(), {part.subspan(part.size() / 2), part.first(part.size() / 2)});
+				suspects.emplace_back(part.data(), error);
 		}
 	}
+	if (suspects.size() == rows.size() && rows.size() >= kRowsThatSpeakForTable)
+		throw model::Error(suspects.front().second);
+	for (const auto &[row, error] : suspects)
+		workshop_.registry.refuse(column, *row, model::bare_text(error), Blame::kLikely);
 }
 
 } /* namespace vecext::embedding */

@@ -52,10 +52,10 @@ private:
 
 	const config::InferenceModel &settings_;
 	Workshop &workshop_;
+	std::atomic<bool> is_stopping_ = false;
 	ModelCalls calls_;
 	std::map<int64_t, Progress> columns_; /* by number */
 	Clock::time_point listed_until_, tidy_until_;
-	std::atomic<bool> is_stopping_ = false;
 	scheduling::PeriodicTask task_;
 };
 

@@ -85,16 +85,16 @@ def test_an_outage_blames_no_row_and_stops_no_other_model(sql, service, code):
 
 def test_a_service_that_takes_one_call_a_second_fills_the_column(sql, service):
     service.least_gap = 0.9
-    create(sql, "notes", TEXTS)
-    require_current(sql, "notes")
+    create(sql, "notes", [*TEXTS[:3], "bad one", *TEXTS[3:]])
+    same(wrong_texts(sql, "notes"), ["bad one"])
 
 
 @pytest.mark.long
-def test_a_batch_beyond_the_quota_of_a_minute_shrinks(sql, service):
-    service.quota_of_texts = 15
-    create(sql, "notes", TEXTS[:20])
-    wait_until(lambda: status(sql, "public.notes")[0] < 20, "a smaller batch", seconds=180)
-    require_current(sql, "notes")
+def test_texts_beyond_the_quota_of_a_minute_hold_up_no_others(sql, service):
+    service.quota_of_letters = 100
+    create(sql, "notes", ["x" * 200, *TEXTS[:20]])
+    wait_until(lambda: status(sql, "public.notes")[0] < 21, "the refusal of the long text", seconds=400)
+    wait_until(lambda: sql.one("SELECT count(embedding) FROM notes") == 20, "the other texts", seconds=600)
 
 
 def test_a_broken_service_gets_ever_fewer_calls(node, sql, service):
@@ -158,6 +158,17 @@ def test_a_trigger_that_undoes_the_work_gets_its_row_refused(sql, service, kind)
     same([key for key, _, _ in refusals(sql)], [["7"]])
     let_a_lap_pass(sql, "notes")
     same(len(service.take_texts()), 21)
+
+
+def test_a_trigger_that_forbids_all_rows_is_a_problem_of_the_column(sql, service):
+    create(sql, "notes", [])
+    sql("""CREATE FUNCTION forbid() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE insufficient_privilege; END';
+        CREATE TRIGGER forbid BEFORE UPDATE ON notes FOR EACH ROW EXECUTE FUNCTION forbid();
+        INSERT INTO notes (id, body) SELECT n, 'text ' || n FROM generate_series(1, 20) n""")
+    wait_for_problem(sql, "notes", "insufficient_privilege")
+    sql("DROP TRIGGER forbid ON notes")
+    require_current(sql, "notes")
+    same(len(service.take_texts()), 20)
 
 
 def test_a_failing_write_is_repeated_without_a_new_call(sql, service):

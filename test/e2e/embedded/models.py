@@ -27,7 +27,7 @@ class Service(MockServer):
 
     def mend(self):
         self.edition, self.status, self.most_texts, self.failing_share = "", 200, 2048, 0
-        self.least_gap, self.quota_of_texts, self.last_call = 0, 2048, 0
+        self.least_gap, self.quota_of_letters, self.last_call = 0, 10**9, 0
         self.planned, self.calls = [], []
 
     def embed(self, call):
@@ -36,7 +36,7 @@ class Service(MockServer):
             return 503, ""
         if self.status != 200 or random.random() < self.failing_share:
             return (self.status if self.status != 200 else 500), ""
-        if time.monotonic() < self.last_call + self.least_gap or len(texts) > self.quota_of_texts:
+        if time.monotonic() < self.last_call + self.least_gap or sum(map(len, texts)) > self.quota_of_letters:
             return 429, ""
         self.last_call = time.monotonic()
         if len(texts) > self.most_texts or any(text.startswith("bad") for text in texts):
