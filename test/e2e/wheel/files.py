@@ -67,7 +67,7 @@ REFUSED = {
     "negative.csv": (CLEAN + "-1,1,a,2,\n", "line 5", "negative"),
     "no header.csv": ("1,a\n2,b\n", "line 1", "'1' does not look like a name", "header_line"),
     "double spaced.csv": ("name,2023\r\r\na,1\r\r\nb,NA\r\r\nc,2\r\r\n", "line 1", "'2023'", "header_line"),
-    "header apart.csv": ("name,2023\n\na,NA\nb,1\n", "line 3", "below the header in line 1", "header_line"),
+    "header apart.csv": ("name,2023\n\na,unknown\nb,1\n", "line 3", "below the header in line 1", "header_line"),
     "words apart.csv": ("name,,town\n\nAnn,Lee,Rome\nBo,Li,Oslo\n", "line 3", "line 1", "header_line"),
     "two headers.csv": ("group,,other,\na,b,c,d\n1,2,3,4\n", "line 1", "header_line"),
     "same names.csv": ("a,b,a\n1,2,3\n", "columns 1 and 3", "'a'"),
@@ -206,16 +206,22 @@ def test_a_random_text_that_looks_like_a_number_stays_or_gets_a_note(db, saved, 
         before = [draw.choice(("a", 'say ""', "two\r\nlines", f"a{separator}b", "")) for _ in wanted]
         writer.writerows([("before", "c", "n"), *((words, text, 5) for words, text in zip(before, wanted))])
         found = loaded(db, saved(written.getvalue()), separator=separator, quoting=True)[1]
-        has_note = "column 'c'" in capsys.readouterr().err
+        has_note = "'c' is read as numbers" in capsys.readouterr().err
         stored = [text if isinstance(text, str) else json.dumps(text) for _, _, text, _ in found]
         same([row[3] for row in found], [5, 5], f"turn {turn}")
-        if quoting == csv.QUOTE_NONNUMERIC:
-            same([row[2] for row in found], wanted, f"turn {turn}")
-        # Without quotes, nothing tells these from prices or from the numbers of a German spreadsheet.
-        is_usual = quoting == csv.QUOTE_MINIMAL and (wanted[0] == "2.50" or (wanted[0], separator) == ("1,2", ";"))
-        assert stored == wanted or has_note != is_usual, f"turn {turn}: {wanted} became {stored}"
+        # Only quotes tell these from prices or from the numbers of a German spreadsheet.
+        is_usual = quoting != csv.QUOTE_NONNUMERIC and (wanted[0] == "2.50" or (wanted[0], separator) == ("1,2", ";"))
+        same(has_note, stored != wanted and not is_usual, f"turn {turn}: a note that {wanted} became {stored}")
         outcomes.add((stored == wanted, has_note))
-    same(len(outcomes), 4)
+    same(len(outcomes), 3)
+    loaded(db, saved("n,c\n1,0.5\n"))
+    db.load(saved('n,c\n2,"1.10"\n'), table="t", if_exists="append")
+    has(capsys.readouterr().err, "column 'c'", "'1.10'")
+
+
+def test_details_above_a_table_of_texts_are_left_out(db, saved):
+    for details in ("Account,12345,\n,,\n", "Account:,12345,Ann\n\n", "Exported on,2024-01-31,17:30 h\n\n"):
+        same(loaded(db, saved(details + "a,b,c\nx,y,z\n"))[1], [(1, "x", "y", "z")], details)
 
 
 def test_an_append_changes_no_number(db, saved):

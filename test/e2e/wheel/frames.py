@@ -53,6 +53,10 @@ def test_the_objects_of_a_column_keep_their_own_types(db):
     same(frame["about"][0], {"a": 1}, "the caller's frame")
     db.load(pandas.DataFrame({"about": [{"a": pandas.NA, "b": [pandas.NaT], "c": {1}}]}), table="absent")
     same(rows(db, "SELECT about FROM absent"), [({"a": None, "b": [None], "c": [1]},)])
+    moment = numpy.datetime64("2024-01-02T03:04:05", "ns")
+    lists = {"a": [numpy.array([{"x": 1}, {"y": moment}])], "b": [[numpy.nan, {"x": 1}, {"y": 2}]]}
+    db.load(pandas.DataFrame(lists), table="arrays")
+    same(rows(db, "SELECT a, b FROM arrays"), [([{"x": 1}, {"y": "2024-01-02 03:04:05"}], [None, {"x": 1}, {"y": 2}])])
     noon = datetime.datetime(2024, 1, 2, 12, tzinfo=datetime.UTC)
     db.load(pandas.DataFrame({"a": [[{"x": 1}, {"y": 2}], [None, noon.date(), noon]]}), table="listed")
     same(

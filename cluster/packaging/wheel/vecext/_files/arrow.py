@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 import datetime
 import itertools
+import math
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -68,8 +69,9 @@ def wrap(data: Any, options: Options) -> Source:
 
 def _is_document(value: Any, *, is_inner: bool = False) -> bool:
     """A list that begins with a number is not read further, because it may be a long vector."""
-    if isinstance(value, (list, tuple)):
-        has_numbers = bool(value) and isinstance(value[0], (int, float))
+    if isinstance(value, (list, tuple)) or (getattr(value, "ndim", 0) == 1 and value.dtype == object):
+        first = next(iter(value), None)
+        has_numbers = isinstance(first, int) or (isinstance(first, float) and not math.isnan(first))
         return not has_numbers and any(_is_document(each, is_inner=True) for each in value)
     return isinstance(value, (dict, datetime.date, datetime.time) if is_inner else dict)
 

@@ -15,9 +15,8 @@ from pathlib import Path
 from .._errors import InputError
 from .._progress import note, progress
 from .source import Options, Rows, Source, column_names, fault, shown
-from .survey import Survey, is_name
+from .survey import Survey, is_moment, is_name
 from .text_file import TextFile
-from .values import MISSING
 
 _SEPARATORS = (",", ";", "\t", "|")
 _OFTEN_UNQUOTED = ("\t", "|")
@@ -53,11 +52,9 @@ def read(path: Path, options: Options, usual: str | None) -> Source:
                 if cell:
                     survey.add_cell(number, cell, is_quoted=type(cell) is _Quoted)
             show(count, None)
-    if any(survey.has_bare_values for survey in surveys):  # otherwise the file's writer quotes numbers too
-        for survey in surveys:
-            survey.take_quotes_for_text()
     kept = [place for place, survey in enumerate(surveys) if header[place] or not survey.is_empty]
-    columns = [surveys[place].column(file.name, options) for place in kept]
+    quotes_mean_text = any(survey.has_bare_numbers for survey in surveys)  # some programs quote everything
+    columns = [surveys[place].column(file.name, options, quotes_mean_text=quotes_mean_text) for place in kept]
 
     def rows() -> Rows:
         return ((number, [cells[place] or None for place in kept]) for number, cells in _body(parser, line, header))
@@ -216,8 +213,8 @@ def _header(parser: _Parser, line: int | None) -> Record:
     adjacent = above if is_double_spaced else itertools.takewhile(any, reversed(above))
     if any(map(_has_columns, adjacent)):
         header, above = first, []
-    rival = next((number for number, cells in sample if _has_columns(cells) and len(cells) == len(header[1])), None)
-    if rival and rival < header[0] and not _stands_out(header, sample):
+    rival = next((number for number, cells in sample if any(cells) and _may_be_header(cells, len(header[1]))), None)
+    if rival and rival < header[0]:
         doubt = f"this may be the header, or a row below the header in line {rival}"
         raise fault(name, f"line {header[0]}", None, f"{doubt}. {_NAME_THE_HEADER}")
     if value := next((cell for cell in header[1] if not is_name(cell)), None):
@@ -234,14 +231,10 @@ def _has_columns(cells: list[str]) -> bool:
     return sum(map(bool, cells)) > 1 and not re.match("#.", cells[0])
 
 
-def _stands_out(header: Record, sample: list[Record]) -> bool:
-    """Whether it has a word above a column that has only values such as numbers."""
-    below = [cells for number, cells in sample if number > header[0] and cells != header[1]]
-    for place, word in enumerate(header[1]):
-        present = [cell for cells in below for cell in cells[place : place + 1] if cell.lower() not in MISSING]
-        if word.lower() not in MISSING and present and not any(map(is_name, present)):
-            return True
-    return False
+def _may_be_header(cells: list[str], width: int) -> bool:
+    """Unlike the details of an export, which are padded, have a label with a colon, or tell a date."""
+    is_detail = not cells[-1] or cells[0].endswith(":") or any(map(is_moment, cells))
+    return len(cells) == width and _has_columns(cells) and not is_detail
 
 
 def _has_title(parser: _Parser, sample: list[Record]) -> bool:

@@ -71,6 +71,10 @@ def is_name(cell: str) -> bool:
     return Survey("").form_of_text(cell) in ("text", "missing", "infinite")
 
 
+def is_moment(cell: str) -> bool:
+    return Survey("").form_of_text(cell) in ("date", "local_date", "timestamp", "timestamptz")
+
+
 class Survey:
     """Counts the forms of one column's values."""
 
@@ -80,10 +84,9 @@ class Survey:
         self._counts: Counter[str] = Counter()
         self._examples: dict[str, str] = {}
         self._lengths: Counter[int] = Counter()
-        self._is_quoted_text = False
         self._decimal_places: set[int] = set()
         self._padded: str | None = None  # an example with a zero that no number needs, such as 1.10
-        self.has_bare_values = False  # without quotes, and not missing
+        self.has_bare_numbers = False  # without quotes
 
     @property
     def is_empty(self) -> bool:
@@ -98,30 +101,26 @@ class Survey:
     def add_cell(self, line: int, cell: str, *, is_quoted: bool = False) -> None:
         form = self.form_of_text(cell)
         self._count(form, line, cell)
-        if not is_quoted and form != "missing":
-            self.has_bare_values = True
+        if not is_quoted and (form == "short" or form in _DECIMALS):
+            self.has_bare_numbers = True
         if form in _DECIMALS and (places := cell.replace(",", ".").partition(".")[2]).isdigit():
             self._decimal_places.add(len(places))
             if not self._padded and places.endswith("0") and len(places) > 1:
                 self._padded = f"line {line} has {shown(cell)}"
 
-    def take_quotes_for_text(self) -> None:
-        """Call it after the last cell. As in JSON, a column with quotes around all its numbers has texts."""
-        self._is_quoted_text = not self.has_bare_values
-
     def add_json(self, line: int, value: Any) -> None:
         self._count(self._form_of_json(value), line, value)
 
-    def column(self, source: str, options: Options) -> Column:
+    def column(self, source: str, options: Options, *, quotes_mean_text: bool = False) -> Column:
         wanted, forms = options.type_of(self.name), set(self._counts) - {"missing"}
         commas = forms & {"comma", "precise_comma"}
         has_commas = bool(commas) and forms - commas <= {"short", "comma_or_thousands"} and self._separator != ","
         kind = wanted or (("numeric" if "precise_comma" in forms else "float8") if has_commas else self._type(forms))
-        if not wanted and self._is_quoted_text and kind in (*_NUMBERS, "boolean"):
-            note(f"{source}: the column {self.name!r} stays text, because it has quotes and other values have none")
-            return values.column(self.name, "text")
-        if not wanted and kind in _NUMBERS and (reason := self._other_reading(has_commas=has_commas)):
-            note(f"{source}: the column {self.name!r} becomes numbers, but {reason}. The option `types` can keep texts")
+        reason = self._other_reading(has_commas=has_commas, is_marked=quotes_mean_text and not self.has_bare_numbers)
+        if reason and kind in _NUMBERS and not options.is_chosen(self.name):
+            note(
+                f"{source}: the column {self.name!r} is read as numbers, but {reason}. The option `types` settles that"
+            )
         if wanted and not options.is_chosen(self.name) and (doubt := self._doubt(forms, kind)):
             raise InputError(f"{source}, column {self.name!r}: {doubt}. The option `types` makes it a {kind} anyway")
         if kind == "text" and not wanted and (reason := self._surprise(forms)):
@@ -192,11 +191,11 @@ class Survey:
             return f"{self._examples['point_or_thousands']}, {_UNCLEAR['point_or_thousands']}"
         return None
 
-    def _other_reading(self, *, has_commas: bool) -> str | None:
+    def _other_reading(self, *, has_commas: bool, is_marked: bool) -> str | None:
         """Why a column of numbers may have versions or lists. Programs print one number of places, or no last zero."""
-        if self._padded and (len(self._decimal_places) > 1 or not self.has_bare_values):
+        if self._padded and (len(self._decimal_places) > 1 or is_marked):
             return f"{self._padded}, whose last zero is lost"
-        if has_commas and (self._separator != ";" or not self.has_bare_values):
+        if has_commas and (self._separator != ";" or is_marked):
             return f"{self._examples.get('comma') or self._examples['precise_comma']}, whose comma marks decimals then"
         return None
 

@@ -86,6 +86,8 @@ def parse_json(printed: str) -> Any:
 
 def as_json(value: Any) -> str:
     """Unlike json.dumps(), it keeps the digits of a Decimal, and writes NaN and the missing values of pandas as null."""
+    if (kind := str(getattr(value, "dtype", ""))).endswith("64[ns]"):  # tolist() would give an integer
+        value = value.astype(kind.replace("[ns]", "[us]"))
     value = value.tolist() if hasattr(value, "tolist") else value  # NumPy's arrays and numbers
     if (pandas := sys.modules.get("pandas")) and (value is pandas.NA or value is pandas.NaT):
         return "null"
