@@ -101,6 +101,24 @@ std::string chosen_rows(const OwnTarget &target, const RowChoice &choice, const 
 													 parameters->add_point_ids(query->excluded) + ")");
 }
 
+/* The matches of a filter that names no more ids than the page holds. Unset for other filters. IS TRUE keeps the other
+ * conditions from their indexes, because the planner may take two wide ones for rare. */
+std::optional<std::string> listed_rows(const ReadTarget &target, const ScrollPage &page, Parameters *parameters)
+{
+	const auto fits_page = [&](const model::Condition &condition) {
+		const auto *has_id = std::get_if<model::HasIdCondition>(&condition);
+		return has_id && has_id->ids.size() <= page.limit;
+	};
+	if (!page.filter || std::ranges::none_of(page.filter->must, fits_page))
+		return std::nullopt;
+	model::Filter ids, rest = *page.filter;
+	const auto list = std::ranges::find_if(rest.must, fits_page);
+	ids.must.push_back(std::move(*list));
+	rest.must.erase(list);
+	const std::string rows = from_matches(target, &ids, parameters);
+	return rows + " AND (" + filter_sql(rest, target.schema, parameters) + ") IS TRUE";
+}
+
 /* The first of the ordered `rows` that pass the wide conditions. The outer query turns only these into text.
  * The last row that is tried passes too, but loses its id. So a page without it is full or has all matches. */
 PointStatement select_page(PointStatement statement, const ReadTarget &target, std::string rows,
@@ -132,8 +150,11 @@ PointStatement page_statement(const OwnTarget &target, const ScrollPage &page, c
 		choice = [&](const std::string &query, const std::string &wanted) {
 			return first_by_key_sql(target, query, wanted, start);
 		};
-	std::string rows = filter.rest ? chosen_rows(target, choice, filter, page.limit, &statement.parameters)
-								   : target.from + " WHERE true";
+	std::string rows = target.from + " WHERE true";
+	if (std::optional<std::string> listed = listed_rows(target, page, &statement.parameters))
+		rows = *std::move(listed);
+	else if (filter.rest)
+		rows = chosen_rows(target, choice, filter, page.limit, &statement.parameters);
 	if (page.from)
 		rows += " AND t.id" + postgres::own_operator(">=") + start;
 	return select_page(std::move(statement), target, rows + " ORDER BY t.id", filter, page.limit);
@@ -142,7 +163,8 @@ PointStatement page_statement(const OwnTarget &target, const ScrollPage &page, c
 PointStatement page_statement(const AttachedTarget &target, const ScrollPage &page)
 {
 	PointStatement statement(target, page.selection);
-	std::string rows = from_matches(target, page.filter.get(), &statement.parameters);
+	const std::optional<std::string> listed = listed_rows(target, page, &statement.parameters);
+	std::string rows = listed ? *listed : from_matches(target, page.filter.get(), &statement.parameters);
 	if (page.from)
 		rows += " AND " + target.schema.shape.has_id_from(*page.from, &statement.parameters);
 	return select_page(std::move(statement), target, rows + " ORDER BY t.id", {}, page.limit);

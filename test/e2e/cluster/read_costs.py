@@ -131,6 +131,15 @@ def test_a_short_last_page_of_a_slice_is_read_once(node):
     stays_cheap(*(buffers(node, f"{C}/points/scroll", body) for body in (plain, sliced)))
 
 
+def test_a_page_of_listed_ids_reads_only_those(node):
+    """Fusions, MMR and groups fetch their payloads like this. The planner takes the conditions for rare."""
+    ids = {"has_id": list(range(1, 30000, 1500))}
+    wide = [*HALF["must"], {"key": "stars", "match": {"value": 1}}]
+    plain, filtered = ({"filter": {"must": must}, "limit": 20} for must in ([ids], [ids, *wide]))
+    same(len(node.post(f"{C}/points/scroll", filtered)["points"]), 20)
+    stays_cheap(*(buffers(node, f"{C}/points/scroll", body) for body in (plain, filtered)))
+
+
 def test_an_impossible_min_should_reads_no_page(node):
     same(node.post(f"{C}/points/count", {"filter": IMPOSSIBLE})["count"], 0)
     same(buffers(node, f"{C}/points/count", {"filter": IMPOSSIBLE}), 0)
