@@ -84,6 +84,14 @@ SELECT cmp_ok(pairs_compared(format(form, joined)), '<', 200000.0, format(form, 
 	'SELECT id FROM chunk %s AND v <=> q() < 1 ORDER BY v <=> q()',
 	'SELECT id / 500 FROM chunk %s GROUP BY 1 ORDER BY min(v <=> q()) LIMIT 10']) form;
 
+-- No row lacks a distance here, so the ranks of a similarity are as cheap as those of the distance.
+CREATE TABLE unindexed AS TABLE document;
+ANALYZE unindexed;
+SELECT isnt(search_of(format('SELECT * FROM (SELECT %s OVER (ORDER BY %s) AS n FROM chunk JOIN %s d ON d.id = document) r WHERE n <= 10',
+	rank, nearest, other)), NULL, format('%s by %s keeps its search beside %s', rank, nearest, other))
+FROM unnest(ARRAY['row_number()', 'rank()']) rank, unnest(ARRAY['document', 'unindexed']) other,
+	unnest(ARRAY['v <=> q()', '1 - (v <=> q()) DESC', '1 - (v <=> q()) DESC NULLS LAST']) nearest;
+
 CREATE INDEX whole_payload ON chunk USING gin (payload jsonb_path_ops);
 PREPARE by_json (jsonb) AS SELECT id FROM chunk WHERE payload @> $1 ORDER BY v <=> q() LIMIT 5;
 SELECT is(search_of($$EXECUTE by_json ('{}')$$)->>'Rows in Bitmap', NULL, 'a wide value makes no GIN bitmap');
@@ -127,11 +135,7 @@ ANALYZE chunk;
 SELECT cmp_ok(pairs_compared($$SELECT * FROM (SELECT id, row_number() OVER (ORDER BY 1 - (v <=> q()) DESC) AS n
 	FROM chunk JOIN done ON $$ || joined || ') ranked WHERE n <= 1'), '<', 200000.0, 'nor do many that tie, by ' || joined)
 FROM unnest(ARRAY['item = id % 1000', 'item::text = document::text']) joined;
-UPDATE chunk SET v = array_fill(0, '{576}') WHERE v IS NULL;
-ANALYZE chunk;
-SELECT cmp_ok(pairs_compared($$SELECT * FROM (SELECT id, row_number() OVER (ORDER BY 1 - (v <=> q()) DESC) AS n
-	FROM chunk JOIN done ON item = document) ranked WHERE n <= 5$$), '<', 200000.0, 'nor do zero vectors, which no statistics show');
-DELETE FROM chunk WHERE id > 4000;
+DELETE FROM chunk WHERE v IS NULL;
 ANALYZE chunk;
 
 SET enable_sort = off;

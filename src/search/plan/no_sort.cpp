@@ -166,11 +166,12 @@ struct OrderedInput {
 		const Cost loop = hedge(loops, worst_loops);
 		Cost looping = is_counted ? std::max(read, std::min(rows_wanted(root), rows)) * loop
 								  : hedge(read * loop, rows * worst_loops);
-		/* If NULL or NaN can come first, no guess of many partners ends the loops early. Such rows lead towards the
-		 * worst case, and statistics show only some of them. */
+		/* If NULL or NaN can come first, no guess of many partners ends the loops early. One such row brings the worst
+		 * case to groups, and statistics rarely show it. */
 		const bool may_tie = cutoff != nullptr && cutoff->key != nullptr && (cutoff->nulls_first || cutoff->nan_first);
 		if (may_tie)
-			looping = hedge(looping, rows * worst_loops) + share_of_nulls(root, *goal) * passing * loop;
+			looping = cutoff->groups != NIL ? hedge(looping, rows * worst_loops)
+											: looping + share_of_nulls(root, *goal) * passing * loop;
 		const Cost waste = (read - wanted) * kOperatorsPerLateRow * cpu_operator_cost + looping;
 		const IndexOptInfo *index = goal->form.index;
 		/* A score of a text or a multivector costs about as much as a page. */
