@@ -95,7 +95,7 @@ described AS (
 								|| ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = typrelid AND attnum > 0)) FROM used JOIN pg_type u ON u.oid = id)
 						SELECT coalesce(jsonb_object_agg(part, label), '{{}}') FROM used,
 							LATERAL (SELECT e.oid, concat_ws(' ', e.xmin, enumlabel) FROM pg_enum e WHERE enumtypid = id
-								UNION ALL SELECT u.oid, ARRAY(SELECT attnum FROM pg_attribute WHERE attrelid = typrelid AND NOT attisdropped ORDER BY 1)::text
+								UNION ALL SELECT u.oid, ARRAY(SELECT attisdropped FROM pg_attribute WHERE attrelid = typrelid ORDER BY attnum)::text
 								FROM pg_type u WHERE u.oid = id AND typtype = 'c') found (part, label)) END,
 					'revision', a.xmin::text, 'has_default', EXISTS (SELECT FROM pg_attribute m
 						WHERE m.attrelid = ANY (part_ids) AND m.attname = a.attname AND m.atthasmissing)) ORDER BY attnum) AS columns

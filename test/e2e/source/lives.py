@@ -94,6 +94,7 @@ def migration(app, draw):
             f"ALTER TABLE posts ALTER g{new} DROP EXPRESSION",
         ],
         [f"ALTER TYPE felt ADD ATTRIBUTE a{new} int"],
+        ["ALTER TYPE felt ADD ATTRIBUTE brief int; UPDATE posts SET felt = felt; ALTER TYPE felt DROP ATTRIBUTE brief"],
         ["TRUNCATE low"],
         [f"{swap_tables}; INSERT INTO narrow VALUES (-{new}); {swap_tables}"],
         [

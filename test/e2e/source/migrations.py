@@ -193,10 +193,12 @@ def test_names_that_no_poll_has_seen_leave_no_wrong_values(source, node, app):
 def test_changes_of_tables_that_are_undone_between_polls_leave_no_wrong_rows(source, node, app):
     app("""CREATE TABLE twin (LIKE posts INCLUDING ALL); CREATE TABLE p (id int PRIMARY KEY, n int NOT NULL) PARTITION BY LIST (id);
         CREATE TABLE q PARTITION OF p DEFAULT; CREATE UNIQUE INDEX other_key ON q (n); INSERT INTO p VALUES (1, 1);
+        CREATE TYPE one AS (a int); ALTER TABLE p ADD c one;
         ALTER PUBLICATION search SET (publish_via_partition_root = true); ALTER PUBLICATION search ADD TABLE twin, p""")
     swap = "ALTER TABLE posts RENAME TO s; ALTER TABLE twin RENAME TO posts; ALTER TABLE s RENAME TO twin"
     for statement in (
         f"{swap}; INSERT INTO posts VALUES (200); {swap}",
+        "ALTER TYPE one ADD ATTRIBUTE b int; UPDATE p SET c = (1, 2); ALTER TYPE one DROP ATTRIBUTE b",
         "ALTER TABLE q REPLICA IDENTITY USING INDEX other_key; DELETE FROM q; ALTER TABLE q REPLICA IDENTITY DEFAULT",
     ):
         catch_up(node)
