@@ -288,6 +288,8 @@ def collect_goods(node, path):
     for name, kind in GOODS_INDEXES.items():
         node.put(f"{path}/index?wait=true", {"field_name": name, "field_schema": kind})
     wait_until(lambda: node.get(path)["indexed_vectors_count"] >= GOODS, "the index")
+    # On a busy machine, the worker leaves rows pending for a while, and a search checks them all.
+    node.psql("SELECT hnsw_merge(c.oid) FROM pg_class c JOIN pg_am a ON a.oid = relam WHERE amname = 'hnsw'")
 
 
 def attach_goods(node, path):
