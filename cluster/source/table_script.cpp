@@ -168,12 +168,13 @@ END $$;
 -- Whether rows may have changed without a record in the stream. ALTER TYPE ... USING changes both the file and the
 -- column's revision. VACUUM FULL and TRUNCATE change only the file, and SET NOT NULL only the revision.
 -- The stream has the names of its time. Of several new or altered columns, one may have had another's name between two polls.
+-- No poll has seen the labels that the type of a new column had at its first writes.
 CREATE OR REPLACE FUNCTION qdrant_storage.has_migrated(old jsonb, new jsonb) RETURNS boolean
 LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
 	SELECT (old - '{columns,file,generated,may_have_gap,query,width}'::text[]) IS DISTINCT FROM (new - '{columns,file,generated,may_have_gap,query,width}'::text[])
 		OR old -> 'file' <> new -> 'file' AND (new -> 'may_have_gap')::boolean
 		OR (SELECT bool_or(old -> 'file' <> new -> 'file' AND a -> 'revision' IS DISTINCT FROM b -> 'revision' OR CASE
-					WHEN a IS NULL THEN (b -> 'has_default')::boolean OR old -> 'generated' ? (b ->> 'number')
+					WHEN a IS NULL THEN (b -> 'has_default')::boolean OR old -> 'generated' ? (b ->> 'number') OR b -> 'labels' NOT IN ('null', '{}')
 					ELSE a - '{revision,has_default}'::text[] IS DISTINCT FROM b - '{revision,has_default}'::text[] END)
 				OR count(*) FILTER (WHERE a -> 'revision' <> b -> 'revision')
 					+ coalesce(CASE WHEN bool_or(a IS NULL) THEN (new -> 'width')::integer - (old -> 'width')::integer END, 0) > 1

@@ -79,6 +79,10 @@ def migration(app, draw):
             f"ALTER TYPE mood ADD VALUE 'draft {new}'",
             f"UPDATE posts SET mood = 'draft {new}' WHERE id % 10 = 0; ALTER TYPE mood RENAME VALUE 'draft {new}' TO 'mood {new}'",
         ],
+        [
+            f"CREATE TYPE e{new} AS ENUM ('x'); ALTER TABLE parted ADD e{new} e{new}",
+            f"UPDATE parted SET e{new} = 'x'; ALTER TYPE e{new} RENAME VALUE 'x' TO 'y'",
+        ],
         [f"ALTER TABLE posts ALTER id TYPE {draw.choice(('int', 'bigint'))}"],
         [
             f"ALTER TYPE mood RENAME VALUE '{draw.choice(app.one('SELECT enum_range(NULL::mood)::text[]'))}' TO 'mood {new}'"

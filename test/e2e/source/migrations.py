@@ -181,6 +181,10 @@ def test_names_that_no_poll_has_seen_leave_no_wrong_values(source, node, app):
         ],
         [swap_names("b", "c"), "UPDATE posts SET b = 7", swap_names("b", "c")],
         ["ALTER TYPE stage ADD VALUE 'x'", "UPDATE posts SET stage = 'x'", "ALTER TYPE stage RENAME VALUE 'x' TO 'y'"],
+        [
+            "DROP TYPE IF EXISTS late; CREATE TYPE late AS ENUM ('x'); ALTER TABLE posts ADD d late",
+            "UPDATE posts SET d = 'x'; ALTER TYPE late RENAME VALUE 'x' TO 'y'",
+        ],
     ):
         catch_up(node)
         node.stop()
