@@ -176,12 +176,10 @@ class Life:
         self.delete(np.flatnonzero(self.is_live)[: self.is_live.sum() // 4])
 
     def delete_region(self) -> None:
-        """Queries go all over both regions. At the two centres alone, or at copies of one vector, they would all hit or
-        miss the same rows."""
+        """Queries go all over both regions. At the two centres alone, they would all hit or miss the same rows."""
         centres = self.sample(self.is_live & ~self.vectors.is_outlier, 2)
         regions = np.argsort(self.distances(self.values[centres]), kind="stable")[:, :150]
-        spread = regions[:, ::8].ravel()
-        self.disturbed = spread[np.sort(np.unique(self.values[spread], axis=0, return_index=True)[1])]
+        self.disturbed = regions[:, ::8].ravel()
         self.delete(regions.ravel())
 
     def vacuum(self) -> None:
