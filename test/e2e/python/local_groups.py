@@ -100,6 +100,10 @@ def compare_groups():
             with_lookup=found_by,
         ).groups
     )
+    # A map of Protobuf cannot be absent, so gRPC's client gives a record without a payload an empty one.
+    for group in wanted:
+        if comparing.grpc_port and group.lookup and group.lookup.payload is None:
+            group.lookup.payload = {}
     what = f"{key} {limit} x {size} {chosen} {found_by}"
     # A point in two groups that begin with it leaves their order open.
     order = lambda groups: sorted(shown(groups, with_payload), key=lambda g: ([float(h[1]) for h in g[1]][:1], str(g[0])))
