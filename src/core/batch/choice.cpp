@@ -58,16 +58,10 @@ void Choice::set_row(uint32_t row, const hnsw::Value &value, float *scratch) con
 	tail.weight = hnsw::comparable(distance_, value);
 }
 
-float Choice::length_of(size_t row) const
-{
-	const float weight = rows_.tail(row).weight;
-	return weight > 0 ? 1 / weight : 0;
-}
-
-/* The length from which a row belongs to the longest quarter, or 0 if the rows share no direction. A product of two
- * rows has a part from each one with the centre, and a part from the pair. With a shared direction, the first varies
- * more. Rows of one length all count as long, because both measures order them alike. */
-float Choice::length_of_long_rows() const
+/* The limits lie between the quartiles of the lengths, or stay 0 if the rows share no direction. A product of two rows
+ * has a part from each one with the centre, and a part from the pair. With a shared direction, the first varies more.
+ * Rows of one length all count as long, because both measures order them alike. */
+void Choice::set_short_limits()
 {
 	constexpr size_t kSample = 1024;
 	constexpr float kStillEqual = 0.998F;
@@ -82,10 +76,20 @@ float Choice::length_of_long_rows() const
 		rows_.measure(sampled(i), kEuclidean, {&other, 1}, &squared);
 		from_pair += std::abs(double{a.bias[kEuclidean]} + b.bias[kEuclidean] - squared);
 		from_centre += std::abs(double{a.bias[kGraphMetric]} - b.bias[kGraphMetric]);
-		lengths[i] = length_of(sampled(i));
+		lengths[i] = a.weight > 0 ? 1 / a.weight : 0;
 	}
+	if (from_centre <= from_pair)
+		return;
 	std::ranges::sort(lengths);
-	return from_centre > from_pair ? kStillEqual * lengths[sample * 3 / 4] : 0;
+	for (size_t i = 0; i < short_limits_.size(); i++)
+		short_limits_[i] = kStillEqual * lengths[sample / 4 + sample / 2 * i / short_limits_.size()];
+}
+
+/* A zero vector is not short, because L2 would make many of them blurred. The first test spares a read of the row. */
+Measure Choice::measure_of(size_t row) const
+{
+	const float limit = short_limits_[row % short_limits_.size()];
+	return limit > 0 && limit * rows_.tail(row).weight > 1 ? kEuclidean : kGraphMetric;
 }
 
 /* The first quarter of the rows is a round of its own, with wider cells, and so on. */
@@ -93,7 +97,7 @@ void Choice::choose(uint32_t first, const Means &means)
 {
 	constexpr uint32_t kGrowth = 4;
 	if (space_.metric == Metric::kInnerProduct)
-		long_from_ = length_of_long_rows();
+		set_short_limits();
 	const size_t guests = means.bytes_for_threads / means.team.threads() / bytes_per_guest(options_);
 	SearchTeam team = {means.team, {}, std::clamp<size_t>(guests, 1, kMostGuests)};
 	for (int member = 0; member < means.team.threads(); member++)

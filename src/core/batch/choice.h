@@ -7,6 +7,8 @@
  */
 #pragma once
 
+#include <array>
+
 #include "core/batch/cells.h"
 #include "vecext/hnsw/distance.h"
 
@@ -60,13 +62,8 @@ public:
 	size_t select(uint32_t row, std::span<NearRow> list, size_t limit, std::vector<float> &scratch) const;
 
 private:
-	float length_of(size_t row) const;
-	float length_of_long_rows() const;
-	/* The first test spares most builds a read that may wait for the disk. */
-	Measure measure_of(size_t row) const
-	{
-		return long_from_ > 0 && length_of(row) < long_from_ ? kEuclidean : kGraphMetric;
-	}
+	void set_short_limits();
+	Measure measure_of(size_t row) const;
 	void run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Means &means);
 	void avoid_blurred(uint32_t first, Team &team);
 	uint32_t stand_in_among(uint32_t row, std::span<const NearRow> near, std::vector<float> &scratch) const;
@@ -77,7 +74,7 @@ private:
 	const hnsw::CodeSpace &space_;
 	hnsw::GraphDistance distance_;
 	float centre_squared_ = 0;
-	float long_from_ = 0; /* shorter rows choose by L2 */
+	std::array<float, 7> short_limits_ = {}; /* rows take them in turns, and choose by L2 if they are shorter */
 	RoundedRows rows_;
 	std::span<uint32_t> chosen_; /* kNoRow fills a short list */
 	std::span<uint32_t> stand_ins_, by_cell_;
