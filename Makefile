@@ -15,7 +15,8 @@ SUITES ?=
 
 # Where ccache is installed, clones share what they compile: paths are relative to the
 # clone. Its depend mode saves a run of the preprocessor for each file that it lacks.
-export CMAKE_CXX_COMPILER_LAUNCHER := $(shell { [ -z "$$HOME" ] || [ -w "$$HOME" ]; } && command -v ccache)
+# It is looked up for each recipe, because a prerequisite may have just installed it.
+export CMAKE_CXX_COMPILER_LAUNCHER = $(shell { [ -z "$$HOME" ] || [ -w "$$HOME" ]; } && command -v ccache)
 export CCACHE_BASEDIR = $(CURDIR)
 export CCACHE_NOHASHDIR = 1
 export CCACHE_DEPEND = 1
@@ -25,9 +26,11 @@ help: ## List the commands
 	@echo 'usage: make COMMAND'
 	@sed -n 's/^\([a-z][a-z-]*\):.*## \(.*\)/  \1\t\2/p' Makefile | expand -t 20
 
-.PHONY: deps deps-extension
+.PHONY: deps deps-check deps-extension
 deps: ## Install what is needed to build and test (Debian packages; root or sudo)
 	@.ci/deps.sh
+deps-check: ## Install only what is needed for the main tests
+	@.ci/deps.sh packages-build.txt packages-cluster.txt packages.txt
 deps-extension: ## Install only what is needed to build the extension
 	@.ci/deps.sh packages-extension.txt
 
@@ -127,8 +130,7 @@ stop: ## Stop the servers of the quickstart and the cluster demo
 	@test/harness/server.sh stop "$${VECEXT_STORAGE:-storage}"
 
 .PHONY: check check-more check-long
-check: ## Run the main tests against throw-away servers (MORE=yes adds check-more; SUITES="lint unit ..." names others)
-	@.ci/deps.sh $(if $(SUITES)$(filter yes,$(MORE)),,packages-build.txt packages-cluster.txt packages.txt)
+check: $(if $(SUITES)$(filter yes,$(MORE)),deps,deps-check) ## Run the main tests against throw-away servers (MORE=yes adds check-more; SUITES="lint unit ..." names others)
 	@test/harness/run_all $(if $(filter yes,$(MORE)),,--tier check) $(SUITES)
 check-more: deps ## Run the other tests that CI runs
 	@test/harness/run_all --tier more $(SUITES)
