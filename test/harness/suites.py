@@ -65,6 +65,11 @@ def with_prerequisites(table: dict[str, Suite], names: Iterable[str]) -> list[Su
     return [suite for suite in table.values() if suite.name in wanted]
 
 
+def in_tiers(table: dict[str, Suite], *tiers: str) -> list[Suite]:
+    """The suites of some tiers and their builds. A build that only other tiers need is left out."""
+    return with_prerequisites(table, (suite.name for suite in table.values() if suite.tier in tiers))
+
+
 def count_parts(table: dict[str, Suite]) -> int:
     return 1 + max(suite.part or 0 for suite in table.values())
 

@@ -30,10 +30,10 @@ table "early check 999 - - $passes true" late{1..6}" check 0 - - $passes sleep 1
 like "$(SUITE_JOBS=7 run)" 'suites.tsv: (late[1-6] \+[0-9]+ s,? ){5}[0-9.]+ min in all' "a run ends with five overruns and its total"
 
 table "library build 1 - - true" "program build 1 - library true" shared{1..8}" more 1 - program true" \
-	"single check 1 - alone true" "nightly long 60 0 - true"
+	"single check 1 - alone true" "tool build 600 - - true" "nightly long 60 0 tool true"
 printf '900.0 1.0 1 %s\n' library program shared{1..8} >"$tree/times"
 like "$("$tree/test/harness/record_times" "$tree/times" 2>&1)" 'lacks single$' "a partial run is not recorded"
 ok "so the table keeps its budget" "$tree/test/lint/check_suites"
 echo '59.5 1.0 1 single' >>"$tree/times"
-ok "a whole run is recorded" "$tree/test/harness/record_times" "$tree/times"
+ok "a whole run is recorded, though it lacks a build of the long tier" "$tree/test/harness/record_times" "$tree/times"
 like "$("$tree/test/lint/check_suites" 2>&1)" 'run would take 61.0 minutes' "the budget counts builds, shared suites and those that run alone"
