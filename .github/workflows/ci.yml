@@ -1,4 +1,4 @@
-# ci.yml: runs .ci/run for each change, and one part of the long suites each night.
+# ci.yml: runs .ci/run and the sanitizers for each change, and one part of the long suites each night.
 name: CI
 
 on:
@@ -67,6 +67,22 @@ jobs:
         with:
           name: logs
           path: build/check/*.log
+
+  # Their build takes too long for .ci/run, so it gets a machine of its own.
+  sanitizers:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    container:
+      image: debian:12
+      options: --init --cap-add=SYS_PTRACE # LeakSanitizer traces its own process
+    steps:
+      - run: apt-get -q update && apt-get -q -y --no-install-recommends install ca-certificates git make
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$PWD"
+      - run: make check SUITES="sanitize fuzz"
 
   # These jobs follow docs/install.md. They are untested, so a failure does not fail the workflow yet.
   ubuntu:
