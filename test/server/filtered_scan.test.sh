@@ -259,6 +259,9 @@ survivors() { # SETTING
 		SELECT DISTINCT (SELECT count(*) FROM (SELECT FROM survivors ORDER BY v <-> q LIMIT 30) r)
 		FROM (SELECT random_vector(24, random(), i) AS q FROM generate_series(1, $(scaled 1000)) i) s" | tail -n +2
 }
-is "$(survivors "hnsw.ef_search = 10") $(survivors "hnsw.ef_search = 40") $(survivors "work_mem = '64kB'")" "30 30 30" \
-	"no row is left out because others were returned before it was found"
+efforts=("hnsw.ef_search = 10")
+! in_long_run "survivors with other settings" || efforts+=("hnsw.ef_search = 40" "work_mem = '64kB'")
+for effort in "${efforts[@]}"; do
+	is "$(survivors "$effort")" 30 "no row is left out because others were returned before it was found: $effort"
+done
 done_testing

@@ -29,6 +29,10 @@ def run(*command):
     subprocess.run(command, check=True, capture_output=True)
 
 
+def long_cases(*cases):
+    return [pytest.param(*case, marks=pytest.mark.long) for case in cases]
+
+
 def on_disk(node, megabytes):
     node.storage.mkdir()
     run("mount", "-t", "tmpfs", "-o", f"size={megabytes}m,mode=755", "disk", node.storage)
@@ -259,7 +263,7 @@ WAL_KEEPERS = [
 ]
 
 
-@pytest.mark.parametrize("turn", range(len(WAL_KEEPERS)))
+@pytest.mark.parametrize("turn", [0, 1, *long_cases(*((turn,) for turn in range(2, len(WAL_KEEPERS))))])
 def test_random_first_reads_and_deletions_log_more_than_is_free(cluster, turn):
     """Short vectors stay in their rows. Each step logs the pages of the whole table, at least for their hint bits.
     With the default buffers, no read from the disk slows that down."""
@@ -441,10 +445,7 @@ def deletions_make_room(nodes, message, rounds):
 
 @pytest.mark.parametrize(
     ("peers", "has_quota", "rounds"),
-    [
-        (1, False, 1),
-        *(pytest.param(*each, marks=pytest.mark.long) for each in ((1, True, 2), (2, False, 1), (2, True, 1))),
-    ],
+    [(1, False, 1), *long_cases((1, True, 2), (2, False, 1), (2, True, 1))],
 )
 def test_deleting_points_ends_the_refusals(cluster, peers, has_quota, rounds):
     megabytes = (128 if peers == 1 else 288) + (64 if has_quota else 0)
@@ -519,7 +520,7 @@ def test_deleting_points_ends_the_refusals_beside_random_text_indexes(cluster):
     never_crashed(node)
 
 
-@pytest.mark.parametrize(("percent_kept", "free_megabytes"), [(50, None), (84, None), (30, 9)])
+@pytest.mark.parametrize(("percent_kept", "free_megabytes"), [(50, None), *long_cases((84, None), (30, 9))])
 def test_deleting_points_brings_back_the_replica_that_was_full_first(cluster, percent_kept, free_megabytes):
     large, small = two_peers(cluster, 1024, 256)
     create(large, "large", shard_number=1, replication_factor=2, hnsw_config={"m": 0})

@@ -132,7 +132,7 @@ def mark_by_api(server, draw, tokens):
 @pytest.fixture(scope="module")
 def seeds():
     first = int(os.environ.get("SEED", "1"))
-    return range(first, first + int(os.environ.get("SEEDS", "20" if in_long_run("more seeds") else "2")))
+    return range(first, first + int(os.environ.get("SEEDS", "20" if in_long_run("more seeds") else "1")))
 
 
 def test_random_transactions_are_whole_and_lose_nothing(servers, seeds):
