@@ -15,6 +15,11 @@ like "$(make CXX=absent++ 2>&1)" 'absent[+]+ does not run' "so it does for the c
 werrors() { make -s -f extension.mk flags WERROR="$1" --eval 'flags: ; @echo $(PG_CXXFLAGS)' | grep -c -- -Werror; }
 is "$(werrors '') $(werrors yes)" "0 1" "warnings are errors only on request"
 
+rm -rf "$tap_work/installed" && mkdir "$tap_work/installed"
+# shellcheck disable=SC2016 # make's variables
+is "$(HOME=$tap_work PATH=$tap_work/installed:$PATH make -s launcher --eval 'ccache: ; install /dev/null "$(HOME)/installed/ccache"' \
+	--eval 'launcher: ccache ; echo "$$CMAKE_CXX_COMPILER_LAUNCHER"')" "$tap_work/installed/ccache" "a run uses the ccache that it has installed"
+
 # A PostgreSQL without NLS, whose old glibc had <xlocale.h>.
 mkdir -p "$tap_work/postgresql"
 { echo '#include <xlocale.h>' && grep -v 'define ENABLE_NLS' "$(pg_config --includedir-server)/pg_config.h"; } >"$tap_work/postgresql/pg_config.h"
