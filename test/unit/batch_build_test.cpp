@@ -106,7 +106,7 @@ TEST(BatchBuild, GraphDependsOnNeitherThreadsNorMemory)
 }
 
 /* change(row, dimension, element) alters clustered values. The last rows are the queries. */
-template <class Change> double recall_of_changed(Metric metric, Change change, uint32_t ef = 64)
+template <class Change> double recall_of_changed(Metric metric, Change change)
 {
 	const Values plain = clustered_values(ElementType::kFloat32, kBatchDims, kClusteredRows + 50, 1);
 	Values values(ElementType::kFloat32, kBatchDims), queries = values;
@@ -125,7 +125,7 @@ template <class Change> double recall_of_changed(Metric metric, Change change, u
 	link_all(builder);
 	check_graph(builder);
 	options.code_bits = 0;
-	return Searcher(builder, options).recall(queries, ef, 10);
+	return Searcher(builder, options).recall(queries, 64, 10);
 }
 
 TEST(BatchBuild, SeparatedAndTightClusters)
@@ -151,27 +151,6 @@ TEST(BatchBuild, UnequalLengths)
 	};
 	for (const Metric metric : {Metric::kL2, Metric::kInnerProduct, Metric::kCosine})
 		EXPECT_GE(recall_of_changed(metric, stretch), 0.95) << static_cast<int>(metric);
-}
-
-/* The rows share a direction and differ in length. The queries point with it, across it, or against it. */
-TEST(BatchBuild, ProductsInAnyDirection)
-{
-	constexpr uint32_t kEfOfFarQuery = 160;
-	for (uint32_t seed = 0; seed < 9; seed++) {
-		std::mt19937 random(seed);
-		std::normal_distribution<float> normal;
-		const float strength = std::uniform_real_distribution<float>(2, 5)(random);
-		const float spread = std::uniform_real_distribution<float>(0.05F, 0.3F)(random);
-		std::vector<float> shared(kBatchDims), lengths(kClusteredRows);
-		std::ranges::generate(shared, [&] { return strength * normal(random); });
-		std::ranges::generate(lengths, [&] { return std::exp(spread * normal(random)); });
-		const float side = static_cast<float>(seed % 3) - 1;
-		const auto change = [&](uint32_t row, uint32_t d, float x) {
-			return row < kClusteredRows ? lengths[row] * (x + shared[d]) : x + side * shared[d];
-		};
-		EXPECT_GE(recall_of_changed(Metric::kInnerProduct, change, side > 0 ? 64 : kEfOfFarQuery), 0.85)
-			<< "seed " << seed;
-	}
 }
 
 TEST(BatchBuild, PointsOnALine)

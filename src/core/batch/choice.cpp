@@ -58,46 +58,10 @@ void Choice::set_row(uint32_t row, const hnsw::Value &value, float *scratch) con
 	tail.weight = hnsw::comparable(distance_, value);
 }
 
-/* The limits lie between the quartiles of the lengths, or stay 0 if the rows share no direction. A product of two rows
- * has a part from each one with the centre, and a part from the pair. With a shared direction, the first varies more.
- * Rows of one length all count as long, because both measures order them alike. */
-void Choice::set_short_limits()
-{
-	constexpr size_t kSample = 1024;
-	constexpr float kStillEqual = 0.998F;
-	const size_t count = stand_ins_.size(), sample = std::min(count, kSample);
-	const auto sampled = [&](size_t i) { return static_cast<uint32_t>(i % sample * count / sample); };
-	std::vector<float> lengths(sample);
-	double from_centre = 0, from_pair = 0;
-	for (size_t i = 0; i < sample; i++) {
-		const NearRow other = {0, sampled(i + sample / 2)};
-		const RowTail &a = rows_.tail(sampled(i)), &b = rows_.tail(other.row);
-		float squared = 0;
-		rows_.measure(sampled(i), kEuclidean, {&other, 1}, &squared);
-		from_pair += std::abs(double{a.bias[kEuclidean]} + b.bias[kEuclidean] - squared);
-		from_centre += std::abs(double{a.bias[kGraphMetric]} - b.bias[kGraphMetric]);
-		lengths[i] = a.weight > 0 ? 1 / a.weight : 0;
-	}
-	if (from_centre <= from_pair)
-		return;
-	std::ranges::sort(lengths);
-	for (size_t i = 0; i < short_limits_.size(); i++)
-		short_limits_[i] = kStillEqual * lengths[sample / 4 + sample / 2 * i / short_limits_.size()];
-}
-
-/* A zero vector is not short, because L2 would make many of them blurred. The first test spares a read of the row. */
-Measure Choice::measure_of(size_t row) const
-{
-	const float limit = short_limits_[row % short_limits_.size()];
-	return limit > 0 && limit * rows_.tail(row).weight > 1 ? kEuclidean : kGraphMetric;
-}
-
 /* The first quarter of the rows is a round of its own, with wider cells, and so on. */
 void Choice::choose(uint32_t first, const Means &means)
 {
 	constexpr uint32_t kGrowth = 4;
-	if (space_.metric == Metric::kInnerProduct)
-		set_short_limits();
 	const size_t guests = means.bytes_for_threads / means.team.threads() / bytes_per_guest(options_);
 	SearchTeam team = {means.team, {}, std::clamp<size_t>(guests, 1, kMostGuests)};
 	for (int member = 0; member < means.team.threads(); member++)
@@ -119,7 +83,7 @@ void Choice::run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Mea
 	const Cells cells(team, workspace, rows_, end, probes * Cells::kRowsPerCell);
 	const bool on_device = means.device != nullptr && means.device->load(cells.panels(), team.searches[0].waiting());
 	/* Early rows make the long edges, so they get more candidates. */
-	const uint32_t k = end < stand_ins_.size() ? 2 * probes : probes + probes / 2;
+	const Wanted wanted = {kGraphMetric, end < stand_ins_.size() ? 2 * probes : probes + probes / 2, probes, true};
 	size_t placed = 0;
 	cells.for_each_row([&, last_packed = 0U](uint32_t row, bool is_crowded_out) mutable {
 		by_cell_[placed++] = row;
@@ -128,29 +92,23 @@ void Choice::run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Mea
 		else if (row >= begin)
 			stand_ins_[row] = last_packed;
 	});
-	const auto choose_by = [&](Measure measure, LeafSearch &search, std::span<const uint32_t> batch) {
+	team.run_batches(end, [&](LeafSearch &search, size_t first, size_t last) {
 		std::vector<uint32_t> in_turn;
-		for (const uint32_t row : batch)
-			if (row >= begin && !is_blurred(row) && measure_of(row) == measure)
+		for (const uint32_t row : by_cell_.subspan(first, last - first))
+			if (row >= begin && !is_blurred(row))
 				rows_.announce(in_turn.emplace_back(row));
-		if (in_turn.empty())
-			return;
 		std::vector<uint32_t> guests = in_turn;
 		std::ranges::sort(guests);
 		const std::span<NearRow> lists =
-			cells.nearest(search, rows_, guests, {measure, k, probes, true}, on_device ? means.device : nullptr);
+			cells.nearest(search, rows_, guests, wanted, on_device ? means.device : nullptr);
 		std::vector<float> scratch;
 		for (const uint32_t row : in_turn) {
 			const size_t place = std::ranges::lower_bound(guests, row) - guests.begin();
-			choose_among(row, filled_part(lists.subspan(place * k, k)), scratch);
+			choose_among(row, filled_part(lists.subspan(place * wanted.k, wanted.k)), scratch);
 			search.poll();
 		}
 		if (means.progress != nullptr)
 			*means.progress += std::ranges::count_if(guests, [&](uint32_t row) { return !is_blurred(row); });
-	};
-	team.run_batches(end, [&](LeafSearch &search, size_t first, size_t last) {
-		for (const Measure measure : {kGraphMetric, kEuclidean})
-			choose_by(measure, search, by_cell_.subspan(first, last - first));
 	});
 }
 
@@ -211,7 +169,7 @@ void Choice::sort(uint32_t row, std::span<NearRow> list, std::vector<float> &scr
 	for (const NearRow &other : list)
 		rows_.announce(other.row);
 	scratch.resize(list.size());
-	rows_.measure(row, measure_of(row), list, scratch.data());
+	rows_.measure(row, kGraphMetric, list, scratch.data());
 	for (size_t i = 0; i < list.size(); i++)
 		list[i].distance = std::isnan(scratch[i]) ? INFINITY : scratch[i];
 	std::ranges::sort(list, [](const NearRow &a, const NearRow &b) { return is_nearer(a, b); });
@@ -221,16 +179,14 @@ void Choice::sort(uint32_t row, std::span<NearRow> list, std::vector<float> &scr
 size_t Choice::select(uint32_t row, std::span<NearRow> list, size_t limit, std::vector<float> &scratch) const
 {
 	scratch.resize(list.size());
-	const Measure measure = measure_of(row);
-	const auto weight_of = [&](uint32_t other) { return measure == kEuclidean ? 1 : rows_.tail(other).weight; };
-	const float own_weight = weight_of(row);
+	const float own_weight = rows_.tail(row).weight;
 	const bool may_have_hubs = hnsw::are_equally_far(list);
 	size_t left = list.size();
 	for (size_t taken = 1; taken < std::min(left, limit); taken++) {
 		const uint32_t shield = list[taken - 1].row;
-		const float weight = weight_of(shield);
+		const float weight = rows_.tail(shield).weight;
 		const std::span<const NearRow> rest = list.subspan(taken, left - taken);
-		rows_.measure(shield, measure, rest, scratch.data());
+		rows_.measure(shield, kGraphMetric, rest, scratch.data());
 		const auto shade = [&](size_t i) { return hnsw::shade_of(scratch[i] * weight, rest[i].distance * own_weight); };
 		hnsw::ShadeCounts counts;
 		for (size_t i = 0; may_have_hubs && i < rest.size(); i++)

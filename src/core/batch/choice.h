@@ -2,12 +2,9 @@
  * choice.h: each row chooses its neighbours among the rows before it, as if they were inserted in their order.
  *
  * Candidates come from cells.h. The heuristic is that of vecext/hnsw/select.h, on rounded rows.
- * By inner product, the shorter rows may choose by L2 instead (README.md).
  * Functions throw std::bad_alloc and Team::Cancelled.
  */
 #pragma once
-
-#include <array>
 
 #include "core/batch/cells.h"
 #include "vecext/hnsw/distance.h"
@@ -62,8 +59,6 @@ public:
 	size_t select(uint32_t row, std::span<NearRow> list, size_t limit, std::vector<float> &scratch) const;
 
 private:
-	void set_short_limits();
-	Measure measure_of(size_t row) const;
 	void run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Means &means);
 	void avoid_blurred(uint32_t first, Team &team);
 	uint32_t stand_in_among(uint32_t row, std::span<const NearRow> near, std::vector<float> &scratch) const;
@@ -74,7 +69,6 @@ private:
 	const hnsw::CodeSpace &space_;
 	hnsw::GraphDistance distance_;
 	float centre_squared_ = 0;
-	std::array<float, 7> short_limits_ = {}; /* rows take them in turns, and choose by L2 if they are shorter */
 	RoundedRows rows_;
 	std::span<uint32_t> chosen_; /* kNoRow fills a short list */
 	std::span<uint32_t> stand_ins_, by_cell_;
