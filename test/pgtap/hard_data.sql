@@ -104,6 +104,15 @@ SELECT keeps_recall('long rows that lie apart', $$SELECT row_number() OVER (), l
 	UNION ALL SELECT v + noise(0.5), 1 FROM theme, generate_series(1, 25) WHERE t > 0) s (v, length)$$,
 	'SELECT v FROM theme WHERE t > 0', 'ip', 1, 0.97);
 
+-- All rows share a direction, and their length depends on their topic. Searches reach the long topics first.
+DO 'BEGIN PERFORM setseed(0.7); END';
+CREATE TABLE sized AS
+WITH shared AS MATERIALIZED (SELECT noise(1) AS v), topic AS MATERIALIZED (SELECT t, v + noise(1) AS v FROM shared, generate_series(1, 100) t)
+SELECT row_number() OVER (ORDER BY n, t) AS id, t, n, (v + noise(0.6)) * array_fill(exp(t / 200.0), '{128}')::vector AS v
+FROM topic, generate_series(1, 103) n;
+SELECT keeps_recall('queries in topics of short rows', 'SELECT id, v FROM sized WHERE n > 3',
+	'SELECT v FROM sized WHERE n <= 3 AND t <= 25', 'ip', 10, 0.97);
+
 -- By inner product and without codes, many short rows can be reached only from long ones.
 DO 'BEGIN PERFORM setseed(0.1); END';
 CREATE TABLE uneven AS SELECT id, id % 20 = 0 AS is_long, subvector(noise(CASE id % 20 WHEN 0 THEN 10 ELSE 1 END), 1, 23)::vector(23) AS v
