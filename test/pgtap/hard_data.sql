@@ -113,6 +113,18 @@ FROM topic, generate_series(1, 103) n;
 SELECT keeps_recall('queries in topics of short rows', 'SELECT id, v FROM sized WHERE n > 3',
 	'SELECT v FROM sized WHERE n <= 3 AND t <= 25', 'ip', 10, 0.97);
 
+-- Without the longest rows, the next ones must lead to each other by their products.
+DO 'BEGIN PERFORM setseed(0.8); END';
+CREATE TABLE shifted AS SELECT id, ((noise(3) + array_fill(1, '{128}')::vector) * array_fill(2 ^ (id / 7000.0), '{128}')::vector)::vector(128) AS v
+FROM generate_series(1, 10000) id;
+CREATE INDEX ON shifted USING hnsw (v vector_ip_ops);
+DELETE FROM shifted WHERE id IN (SELECT id FROM shifted ORDER BY vector_norm(v) DESC LIMIT 2800);
+VACUUM (ANALYZE) shifted;
+SELECT cmp_ok(avg((SELECT count(*) FROM (
+	(SELECT id FROM shifted ORDER BY v <#> q LIMIT 10) INTERSECT
+	(SELECT id FROM shifted ORDER BY (v <#> q) + 0 * id LIMIT 10)) s)) / 10, '>=', 0.95, 'rows with a shared direction, after the longest are deleted')
+FROM (SELECT noise(3) + array_fill(1, '{128}')::vector FROM generate_series(1, 50)) s (q);
+
 -- By inner product and without codes, many short rows can be reached only from long ones.
 DO 'BEGIN PERFORM setseed(0.1); END';
 CREATE TABLE uneven AS SELECT id, id % 20 = 0 AS is_long, subvector(noise(CASE id % 20 WHEN 0 THEN 10 ELSE 1 END), 1, 23)::vector(23) AS v
