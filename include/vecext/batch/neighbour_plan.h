@@ -2,6 +2,7 @@
  * neighbour_plan.h: chooses the neighbours of many rows that are about to join a graph, by matrix products.
  *
  * Rows are numbered from 0: first the graph's nodes, then the new rows in the order of their insertion.
+ * No two rows should be equal.
  * Functions return kOutOfMemory or kCancelled; after that, only destroy the object. One thread calls.
  */
 #pragma once
@@ -37,8 +38,8 @@ public:
 	/* Once all rows are set. */
 	Status choose(uint32_t first_new, const Interrupts &interrupts) noexcept;
 
-	/* The earlier rows that a new row chose. Empty if it may equal an earlier one, or rounding hides what is near
-	 * it. Such a row needs a search, and no other row chooses it. */
+	/* The earlier rows that a new row chose. Empty if rounding hides what is near it. Such a row needs a search, and
+	 * no other row chooses it. */
 	std::span<const uint32_t> chosen(uint32_t row) const noexcept;
 
 	/* Chooses a list anew. Writes at most `limit` of the rows to its front, the nearest first, and returns their

@@ -112,26 +112,23 @@ void Choice::run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Mea
 	});
 }
 
-/* The row itself if it is not blurred. By inner product, its copies may be anywhere in the list. */
-uint32_t Choice::stand_in_among(uint32_t row, std::span<const NearRow> near, std::vector<float> &scratch) const
+/* The row itself if it is not blurred. */
+uint32_t Choice::stand_in_among(uint32_t row, std::span<const NearRow> near) const
 {
 	if (near.empty())
 		return 0;
-	const size_t harmless = options_.has_equal_rows ? 0 : kFewNearCopies;
-	const bool anywhere = options_.has_equal_rows && space_.metric == Metric::kInnerProduct;
-	if (near.size() <= harmless)
+	if (near.size() <= kFewNearCopies)
 		return row;
-	scratch.resize(anywhere ? near.size() : 1);
-	rows_.measure(row, kEuclidean, near.subspan(harmless, scratch.size()), scratch.data());
-	const auto nearest = std::ranges::min_element(scratch);
-	return *nearest <= kBlur * rows_.rounding_error(row) ? near[nearest - scratch.begin()].row : row;
+	float distance = 0;
+	rows_.measure(row, kEuclidean, near.subspan(kFewNearCopies, 1), &distance);
+	return distance <= kBlur * rows_.rounding_error(row) ? near[0].row : row;
 }
 
 void Choice::choose_among(uint32_t row, std::span<NearRow> near, std::vector<float> &scratch)
 {
 	for (const NearRow &other : near)
 		rows_.announce(other.row);
-	stand_ins_[row] = stand_in_among(row, near, scratch);
+	stand_ins_[row] = stand_in_among(row, near);
 	if (is_blurred(row))
 		return;
 	const std::span<uint32_t> slots = slots_of(row);

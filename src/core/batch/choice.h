@@ -12,10 +12,9 @@
 namespace vecext::batch {
 
 struct ChoiceOptions {
-	uint32_t dims;               /* padded */
-	uint32_t probes;             /* cells that a row visits; the number of candidates follows from it */
-	uint32_t edges;              /* that a row chooses at most */
-	bool has_equal_rows = false; /* then one near copy makes a row blurred */
+	uint32_t dims;   /* padded */
+	uint32_t probes; /* cells that a row visits; the number of candidates follows from it */
+	uint32_t edges;  /* that a row chooses at most */
 
 	/* What a Choice keeps of its workspace, and what choose() takes besides. */
 	size_t bytes_kept(size_t rows) const;
@@ -61,7 +60,7 @@ public:
 private:
 	void run_round(uint32_t begin, uint32_t end, SearchTeam &team, const Means &means);
 	void avoid_blurred(uint32_t first, Team &team);
-	uint32_t stand_in_among(uint32_t row, std::span<const NearRow> near, std::vector<float> &scratch) const;
+	uint32_t stand_in_among(uint32_t row, std::span<const NearRow> near) const;
 	void choose_among(uint32_t row, std::span<NearRow> near, std::vector<float> &scratch);
 	std::span<uint32_t> slots_of(size_t row) const { return chosen_.subspan(row * options_.edges, options_.edges); }
 

@@ -12,7 +12,7 @@ namespace {
 
 ChoiceOptions choice_of(const PlanOptions &options)
 {
-	return {options.space->padded, options.ef_construction, options.edges, true};
+	return {options.space->padded, options.ef_construction, options.edges};
 }
 
 size_t workspace_of_plan(const PlanOptions &options, size_t rows)

@@ -1,9 +1,12 @@
 /*
  * merge_plan.cpp: see merge_plan.h.
  */
+#include <tuple>
+
 #include "hnsw/write/merge_plan.h"
 
 extern "C" {
+#include "common/hashfn.h"
 #include "utils/timestamp.h"
 }
 
@@ -48,6 +51,17 @@ const float *centre_for(PageGraph &graph, std::span<const PendingEntry> entries)
 	return fitting_centre({rows, end}, {handle.space.centre, dims});
 }
 
+Value value_of_entry(PageGraph &graph, const PendingEntry &entry)
+{
+	return {graph.read_value({entry.value_block, entry.value_item}, &entry.row), entry.norm};
+}
+
+uint64 hash_of_value(const IndexHandle &handle, const Value &value)
+{
+	const auto *bytes = static_cast<const uint8 *>(value.data);
+	return hash_bytes_extended(bytes, static_cast<int>(handle.value_bytes(bytes)), 0);
+}
+
 } /* namespace */
 
 bool GivingWay::is_time()
@@ -80,18 +94,22 @@ MergePlan *MergePlan::make(PageGraph &graph, std::span<const PendingEntry> entri
 	auto *self = new (palloc(sizeof(MergePlan))) MergePlan();
 	self->at_end_ = {[](void *plan) { static_cast<MergePlan *>(plan)->~MergePlan(); }, self, nullptr};
 	MemoryContextRegisterResetCallback(CurrentMemoryContext, &self->at_end_);
-	if (!self->list_nodes(graph, giving_way))
+	MemoryContext listing = AllocSetContextCreate(CurrentMemoryContext, "hnsw plan members", ALLOCSET_DEFAULT_SIZES);
+	ArenaVector<Member> members;
+	members.init(pg::context_arena(listing), entries.size());
+	if (!self->list_nodes(graph, giving_way, members) || !list_entries(graph, entries, giving_way, members))
 		return nullptr;
+	self->number_rows(members, entries.size());
+	MemoryContextDelete(listing);
 	self->space_ = graph.handle().space;
 	self->space_.centre = centre_for(graph, entries);
 	batch::PlanOptions options = plan_options(graph.handle(), pg::maintenance_threads());
 	options.space = &self->space_;
 	/* The metapage may have counted too few nodes. */
-	const uint64 rows = self->old_nodes_ + entries.size();
+	const uint64 rows = self->nodes_.size();
 	if (self->old_nodes_ == 0 || rows > options.most_rows() || !self->plan_.init(options, rows).is_ok() ||
 		!self->read_values(graph, entries, giving_way))
 		return nullptr;
-	self->nodes_.resize(rows);
 
 	struct Watch {
 		GivingWay &giving_way;
@@ -115,59 +133,95 @@ MergePlan *MergePlan::make(PageGraph &graph, std::span<const PendingEntry> entri
 	return chosen ? self : nullptr;
 }
 
-bool MergePlan::list_nodes(PageGraph &graph, GivingWay &giving_way)
+/* A missing value means damage, which the ordinary merge reports. */
+bool MergePlan::list_nodes(PageGraph &graph, GivingWay &giving_way, ArenaVector<Member> &members)
 {
-	nodes_.init(pg::context_arena(CurrentMemoryContext), 0);
 	facts_.init(pg::context_arena(CurrentMemoryContext), 0);
 	format_ = &graph.handle().format;
 	NodeSource source(graph, nullptr);
-	for (BlockNumber block = kMetaBlock + 1, end = RelationGetNumberOfBlocks(graph.index()); block < end; block++) {
-		if (giving_way.is_time())
-			return false;
-		source.all_in_block(block, [&](uint32 node, ConstNodeRecord record) {
-			if (record.header().level != 0 || record.header().state != NodeState::kLive)
-				return true;
-			facts_of(node).row = nodes_.size();
-			nodes_.push_back(node);
-			for (const uint32 neighbour : std::span(record.ids(), record.header().slots_used))
-				if (neighbour != kNoNode && block_of(*format_, neighbour) < end)
-					edges_to(neighbour)++;
+	const BlockNumber end = RelationGetNumberOfBlocks(graph.index());
+	const auto list_node = [&](uint32 node, ConstNodeRecord record) {
+		if (record.header().level != 0 || record.header().state != NodeState::kLive)
 			return true;
-		});
-	}
-	old_nodes_ = nodes_.size();
+		const Value value = source.value(record);
+		if (value.data == nullptr)
+			return false;
+		members.push_back({hash_of_value(graph.handle(), value), node, 0, false});
+		for (const uint32 neighbour : std::span(record.ids(), record.header().slots_used))
+			if (neighbour != kNoNode && block_of(*format_, neighbour) < end) {
+				edges_to(neighbour)++;
+				members.back().edges++;
+			}
+		return true;
+	};
+	for (BlockNumber block = kMetaBlock + 1; block < end; block++)
+		if (giving_way.is_time() || !source.all_in_block(block, list_node))
+			return false;
 	return true;
 }
 
-/* A missing value means damage, which the ordinary merge reports. */
-bool MergePlan::read_values(PageGraph &graph, std::span<const PendingEntry> entries, GivingWay &giving_way)
+bool MergePlan::list_entries(PageGraph &graph, std::span<const PendingEntry> entries, GivingWay &giving_way,
+							 ArenaVector<Member> &members)
 {
-	NodeSource source(graph, nullptr);
-	for (uint32 row = 0; row < old_nodes_ + entries.size(); row++) {
-		Value value = {};
-		if (row < old_nodes_) {
-			value = source.value(source.read(nodes_[row]));
-		} else {
-			const PendingEntry &entry = entries[row - old_nodes_];
-			value = {graph.read_value({entry.value_block, entry.value_item}, &entry.row), entry.norm};
-		}
+	for (uint32 entry = 0; entry < entries.size(); entry++) {
+		const Value value = value_of_entry(graph, entries[entry]);
 		if (value.data == nullptr || giving_way.is_time())
 			return false;
-		plan_.set_row(row, value);
+		members.push_back({hash_of_value(graph.handle(), value), entry, 0, true});
 	}
+	return true;
+}
+
+/* Each value gets one row: the head of its twins (twins.h), which has the most edges, or else its first entry. Further
+ * ones would crowd out the other candidates of the rows near them. A collision of hashes only costs an ordinary
+ * insertion, or one candidate. */
+void MergePlan::number_rows(std::span<Member> members, size_t entries)
+{
+	std::ranges::sort(members, {}, [](const Member &member) {
+		return std::tuple(member.hash, member.is_entry, -member.edges, member.id);
+	});
+	members = members.first(members.size() - std::ranges::unique(members, {}, &Member::hash).size());
+	CHECK_FOR_INTERRUPTS();
+	std::ranges::sort(members, {}, [](const Member &member) { return std::pair(member.is_entry, member.id); });
+	nodes_.init(pg::context_arena(CurrentMemoryContext), members.size());
+	rows_ = {pg::context_arena(CurrentMemoryContext).allocate<uint32>(entries), entries};
+	std::ranges::fill(rows_, kNoNode);
+	for (const Member &member : members) {
+		(member.is_entry ? rows_[member.id] : facts_of(member.id).row) = nodes_.size();
+		nodes_.push_back(member.is_entry ? kNoNode : member.id);
+		old_nodes_ += member.is_entry ? 0 : 1;
+	}
+}
+
+bool MergePlan::read_values(PageGraph &graph, std::span<const PendingEntry> entries, GivingWay &giving_way)
+{
+	const auto set_row = [&](uint32 row, const Value &value) {
+		if (value.data != nullptr)
+			plan_.set_row(row, value);
+		return value.data != nullptr && !giving_way.is_time();
+	};
+	NodeSource source(graph, nullptr);
+	for (uint32 row = 0; row < old_nodes_; row++)
+		if (!set_row(row, source.value(source.read(nodes_[row]))))
+			return false;
+	for (uint32 entry = 0; entry < entries.size(); entry++)
+		if (rows_[entry] != kNoNode && !set_row(rows_[entry], value_of_entry(graph, entries[entry])))
+			return false;
 	return true;
 }
 
 uint32 MergePlan::neighbours_of(uint32 entry, uint32 *nodes) const
 {
-	const std::span<const uint32> rows = plan_.chosen(old_nodes_ + entry);
+	if (rows_[entry] == kNoNode)
+		return 0;
+	const std::span<const uint32> rows = plan_.chosen(rows_[entry]);
 	std::ranges::transform(rows, nodes, [&](uint32 row) { return nodes_[row]; });
 	return rows.size();
 }
 
 void MergePlan::note_node(uint32 entry, uint32 node)
 {
-	nodes_[facts_of(node).row = old_nodes_ + entry] = node;
+	nodes_[facts_of(node).row = rows_[entry]] = node;
 }
 
 std::span<uint32> MergePlan::select(uint32 node, std::span<uint32> list, uint32 limit)

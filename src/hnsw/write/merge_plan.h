@@ -52,13 +52,25 @@ private:
 		uint32 row, edges;
 	};
 
+	/* A node or an entry that may become a row of the plan. */
+	struct Member {
+		uint64 hash; /* of its value */
+		uint32 id;
+		uint16 edges;
+		bool is_entry;
+	};
+
 	NodeFacts &facts_of(uint32 node);
-	bool list_nodes(PageGraph &graph, GivingWay &giving_way);
+	bool list_nodes(PageGraph &graph, GivingWay &giving_way, ArenaVector<Member> &members);
+	static bool list_entries(PageGraph &graph, std::span<const PendingEntry> entries, GivingWay &giving_way,
+							 ArenaVector<Member> &members);
+	void number_rows(std::span<Member> members, size_t entries);
 	bool read_values(PageGraph &graph, std::span<const PendingEntry> entries, GivingWay &giving_way);
 
 	CodeSpace space_ = {}; /* that of the index, with a centre that fits the entries */
 	batch::NeighbourPlan plan_;
 	ArenaVector<uint32> nodes_; /* by row of the plan */
+	std::span<uint32> rows_;    /* by entry; kNoNode if it repeats a value */
 	const IndexFormat *format_ = nullptr;
 	ArenaVector<NodeFacts *> facts_; /* by block and slot */
 	uint32 old_nodes_ = 0;
