@@ -153,6 +153,28 @@ TEST(BatchBuild, UnequalLengths)
 		EXPECT_GE(recall_of_changed(metric, stretch), 0.95) << static_cast<int>(metric);
 }
 
+/* Every second row has the value of row 0. Only rows that meet a chain raise its head. */
+TEST(BatchBuild, AHeadHasTheHighestLevelOfItsTwins)
+{
+	constexpr uint32_t kRows = 3000;
+	const Values plain = clustered_values(ElementType::kFloat32, kBatchDims, kRows, 1);
+	const BuildOptions options = batch_options(Metric::kL2);
+	Values values(ElementType::kFloat32, kBatchDims);
+	int level = level_of_row(row_number(0), options.m);
+	for (uint32_t row = 0; row < kRows; row++) {
+		values.add(plain[row % 2 * row].data, kBatchDims * sizeof(float));
+		if (row % 2 == 0 && row / 2 > kMaxRowsPerNode)
+			level = std::max(level, level_of_row(row_number(row), options.m));
+	}
+	ASSERT_GE(level, 2);
+	GraphBuilder builder;
+	ASSERT_TRUE(builder.init(options).is_ok());
+	add_all(builder, values);
+	link_all(builder);
+	check_graph(builder);
+	EXPECT_EQ(builder.record(0, 0).header().top_level, level);
+}
+
 TEST(BatchBuild, PointsOnALine)
 {
 	EXPECT_GE(recall_of_changed(Metric::kL2, [](uint32_t, uint32_t d, float x) { return d == 0 ? x : 1; }), 0.95);

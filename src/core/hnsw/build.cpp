@@ -397,13 +397,11 @@ bool append_value(GraphState &state, const void *data, size_t bytes, NodeHeader 
 	return true;
 }
 
-/* Appends a node's records on levels 0 to header.top_level. */
-bool append_records(GraphState &state, NodeHeader header, const Value &value, size_t bytes)
+/* Appends a node's records from level `first` to header.top_level. `below` is its record under those. */
+bool append_records(GraphState &state, const NodeHeader &header, const Value &value, size_t bytes, int first = 0,
+					uint32_t below = 0)
 {
-	if (!state.layouts[0].inline_value() && !append_value(state, value.data, bytes, &header))
-		return false;
-	uint32_t below = 0;
-	for (int l = 0; l <= header.top_level; l++) {
+	for (int l = first; l <= header.top_level; l++) {
 		Level &level = state.levels[l];
 		const uint32_t id = level.count;
 		if (!level.append())
@@ -424,6 +422,28 @@ bool append_records(GraphState &state, NodeHeader header, const Value &value, si
 	return true;
 }
 
+/* Twins stay on level 0, so their head takes the highest level of their rows. Otherwise a value that thousands of rows
+ * share could be as hard to find as one outlier. Returns the head if a row for the chain's last node should raise it. */
+uint32_t head_to_raise(const GraphState &state, uint32_t last, int level)
+{
+	/* A longer chain has had a row of this level before. */
+	const double most_steps = level > 0 ? std::pow(state.options.m, level) : 0;
+	const auto header = [&](uint32_t id) -> const NodeHeader & { return state.levels[0].record(id).header(); };
+	uint32_t head = last;
+	for (uint32_t steps = 0; steps < most_steps && header(head).spare != 0; steps++)
+		head = header(head).spare - 1;
+	const bool is_head = head != last && header(head).spare == 0;
+	return is_head && head >= state.linked && header(head).top_level < level ? head : kNoNode;
+}
+
+bool raise_node(GraphState &state, uint32_t id, int level, const Value &value, size_t bytes)
+{
+	const int top = state.levels[0].record(id).header().top_level;
+	for (int l = 0; l <= top; l++)
+		state.levels[l].record(state.ascend_to(l, id)).header().top_level = static_cast<uint8_t>(level);
+	return append_records(state, state.levels[0].record(id).header(), value, bytes, top + 1, state.ascend_to(top, id));
+}
+
 } /* namespace */
 
 Status GraphBuilder::add(const RowId &row, const Value &value, bool *fits) noexcept
@@ -436,14 +456,22 @@ Status GraphBuilder::add(const RowId &row, const Value &value, bool *fits) noexc
 	TwinTable::Entry *entry = state.twins.find(hash, [&](uint32_t id) { return state.is_value_of(id, value, bytes); });
 	*fits = true;
 	const bool twin = entry->node_plus_one != 0;
+	const int row_level = level_of_row(row, state.options.m);
 	if (twin) {
+		if (const uint32_t head = head_to_raise(state, entry->node_plus_one - 1, row_level); head != kNoNode) {
+			*fits = fits_limit(state, row_level, bytes);
+			if (!*fits)
+				return Status::ok();
+			if (!raise_node(state, head, row_level, value, bytes))
+				return no_room();
+		}
 		NodeHeader &header = state.levels[0].record(entry->node_plus_one - 1).header();
 		if (header.row_count < kMaxRowsPerNode) {
 			header.rows[header.row_count++] = row;
 			return Status::ok();
 		}
 	}
-	const int level = twin ? 0 : level_of_row(row, state.options.m);
+	const int level = twin ? 0 : row_level;
 	if (state.levels[0].count == kNoNode - 1)
 		return Status::error(ErrorKind::kLimitExceeded, "a graph cannot have more than %u nodes", kNoNode - 1);
 	if (!fits_limit(state, level, bytes)) {
@@ -459,7 +487,9 @@ Status GraphBuilder::add(const RowId &row, const Value &value, bool *fits) noexc
 	header.spare = entry->node_plus_one; /* the twin to be linked to */
 	const uint32_t id = state.levels[0].count;
 	state.workspace_used = workspace_with_next_node(state);
-	if (!state.workspace.grow_to(state.workspace_used) || !append_records(state, header, value, bytes))
+	if (!state.workspace.grow_to(state.workspace_used) ||
+		(!state.layouts[0].inline_value() && !append_value(state, value.data, bytes, &header)) ||
+		!append_records(state, header, value, bytes))
 		return no_room();
 	state.twins.set(entry, hash, id);
 	return Status::ok();
