@@ -83,6 +83,16 @@ FROM unnest(ARRAY['m = 16', 'exact = heap', 'layout = inline', 'layout = plain']
 SELECT keeps_recall('queries unlike the rows, exact = heap', $$SELECT i, '[0]' || subvector(noise(1), 2, 127) FROM generate_series(1, 1600) i$$,
 	$$SELECT '[120]' || subvector(noise(1), 2, 127) FROM generate_series(1, 20)$$, 'cosine', 10, 0.96, 'exact = heap');
 
+-- A curve allows a narrow beam because it stretches. A beam that ignores the codes of edges does not.
+CREATE TABLE item AS SELECT id, ('[0]' || subvector(noise(1), 2, 127))::vector(128) AS v FROM generate_series(1, 1200) id;
+CREATE TABLE ask AS SELECT q, ARRAY(SELECT id FROM item ORDER BY v <=> q LIMIT 10) AS best
+FROM (SELECT '[100]' || subvector(noise(1), 2, 127) FROM generate_series(1, 60)) s (q);
+CREATE INDEX item_v ON item USING hnsw (v vector_cosine_ops) WITH (layout = inline, target_recall = 0.9);
+DO $$BEGIN PERFORM hnsw_prewarm('item_v'), hnsw_measure('item_v'); END$$;
+SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.9, 'queries unlike the rows reach a low target')
+FROM ask, LATERAL (SELECT id FROM item ORDER BY v <=> q LIMIT 10) s;
+DROP TABLE item, ask;
+
 DO 'BEGIN PERFORM setseed(0.4); END';
 SET hnsw.ef_search = 5;
 SELECT keeps_recall('inserted rows that lie a little apart',
@@ -94,6 +104,17 @@ CREATE TABLE halfway AS WITH step AS (SELECT generate_series(1, 20) AS id, noise
 SELECT step.id, v + s AS v, v + s + s AS q FROM crowd, step WHERE crowd.id = 2;
 SELECT keeps_recall('equal rows in front of near copies',
 	'TABLE crowd UNION ALL SELECT -id, v FROM halfway, generate_series(1, 10)', 'SELECT q FROM halfway', 'l2', 20, 0.95);
+
+-- The zero vector is the nearest row of each outlier. In a bulk merge, its twins must not be their only candidates.
+DO 'BEGIN PERFORM setseed(0.9); END';
+CREATE TABLE item AS SELECT -id AS id, array_fill(0, '{128}')::vector(128) AS v FROM generate_series(1, 800) id;
+CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops) WITH (pending_limit = 10000);
+INSERT INTO item SELECT id, CASE WHEN id % 60 = 0 THEN noise(3) ELSE v + array_fill(1.2, '{128}')::vector END FROM mixture WHERE id <= 4500;
+ANALYZE item;
+DO $$BEGIN PERFORM hnsw_merge('item_v'), hnsw_prewarm('item_v'); END$$;
+SELECT cmp_ok(avg((id = (SELECT id FROM item ORDER BY v <-> outlier.v LIMIT 1))::int), '>=', 0.96, 'outliers beside many zero vectors')
+FROM item outlier WHERE id > 0 AND id % 60 = 0;
+DROP TABLE item;
 
 -- One theme has 600 long rows. Each other theme has one, and 25 short ones. Only their edges would lead to it.
 DO 'BEGIN PERFORM setseed(0.6); END';
@@ -112,6 +133,31 @@ SELECT row_number() OVER (ORDER BY n, t) AS id, t, n, (v + noise(0.6)) * array_f
 FROM topic, generate_series(1, 103) n;
 SELECT keeps_recall('queries in topics of short rows', 'SELECT id, v FROM sized WHERE n > 3',
 	'SELECT v FROM sized WHERE n <= 3 AND t <= 25', 'ip', 10, 0.97);
+
+-- All elements are positive, so all rows have their greatest products with the same few. Hardly any edge leads to the others.
+DO 'BEGIN PERFORM setseed(0.9); END';
+CREATE TABLE positive AS SELECT id, (v + array_fill(3, '{128}')::vector) * array_fill(length, '{128}')::vector AS v
+FROM (SELECT id, v, 0.5 + random() AS length FROM mixture WHERE id <= 3000) s;
+SELECT keeps_recall(format('queries %s the rows, %s', direction, name), 'TABLE positive',
+	format($$SELECT v - array_fill(%s, '{128}')::vector FROM mixture WHERE id %% 200 = 0$$, shift), 'ip', 10, 0.95, options, by_inserts)
+FROM (VALUES ('against', 1, 'built', 'm = 16', false), ('against', 1, 'inserted', 'm = 16', true), ('against', 1, 'plain', 'layout = plain', false),
+	('across', 0, 'inline', 'layout = inline', false), ('across', 0, 'exact = heap', 'exact = heap', false)) t (direction, shift, name, options, by_inserts);
+
+CREATE TABLE item AS SELECT id, v::vector(128) FROM positive;
+CREATE INDEX item_v ON item USING hnsw (v vector_ip_ops);
+DO $$BEGIN PERFORM hnsw_prewarm('item_v'); END$$;
+CREATE FUNCTION codes_scored(q vector) RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+	plan json;
+BEGIN
+	EXECUTE format('EXPLAIN (ANALYZE, FORMAT json) SELECT id FROM item ORDER BY v <#> %L LIMIT 10', q) INTO plan;
+	RETURN plan #>> '{0, Plan, Plans, 0, Codes Scored}';
+END $$;
+SELECT cmp_ok(max(codes_scored(v)), '<', 1500::bigint, 'queries like such rows scan no codes') FROM positive WHERE id % 100 = 0;
+SET hnsw.ef_search = 40;
+SELECT cmp_ok(codes_scored(array_fill(-1, '{128}')::vector), '<', 1500::bigint, 'nor does a search with a fixed effort');
+RESET hnsw.ef_search;
+DROP TABLE item;
 
 -- Without the longest rows, the next ones must lead to each other by their products.
 DO 'BEGIN PERFORM setseed(0.8); END';

@@ -35,6 +35,9 @@ if in_long_run "fresh lives, with large tables, real embeddings and targets of r
 	# In 41038 and 41056, the nearest nodes hide that a query is far. In 62006, deleted rows were the only ways
 	# between groups. In 61017, long rows make the copy's codes seem too coarse.
 	seeds+=" hnsw:31018 hnsw:41031 hnsw:41038 hnsw:41056 hnsw:62006 hnsw:61017"
+	# In 10904018, zero vectors crowd the plan of a bulk merge. In 10904008 and 130008, many rows share an isolated vector.
+	# In 10905031, a low target meets blind codes. In 130154, zero vectors answer the queries against the rows.
+	seeds+=" 10904018 10904008 130008 10905031 130154"
 	require_embeddings
 fi
 read -ra lives <<<"${LIVES:-$seeds}"

@@ -67,6 +67,9 @@ public:
 	/* Walks until the rule holds. Its rank must be no less than in the call before. */
 	[[nodiscard]] WalkEnd settle(const Graph &graph, const EndRule &rule);
 
+	/* Lets the next settle() go on from this record too, as if an edge had led to it. */
+	void enter(const Graph &graph, uint32_t record);
+
 	/* Grows with each call of settle(). The caller may reorder it. */
 	std::span<Measured> measured() { return {measured_.begin(), measured_.size()}; }
 	uint32_t steps() const { return steps_; }

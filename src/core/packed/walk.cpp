@@ -94,6 +94,13 @@ bool Walk::begin(Arena arena, const Graph &graph, const Query *query, NodeMeasur
 	return true;
 }
 
+void Walk::enter(const Graph &graph, uint32_t record)
+{
+	candidates_.meet(graph, {&record, 1});
+	candidates_.estimate(graph, query_->weights, kCodesAhead);
+	last_ranked_ = steps_;
+}
+
 /* Also prefetches the record `next`. */
 bool Walk::read(const Graph &graph, uint32_t record, uint32_t next, Reading *reading)
 {

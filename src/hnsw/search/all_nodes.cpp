@@ -160,7 +160,7 @@ candidates::CandidateSource *open_all_nodes(IndexSearch *search, uint32 k, float
 	return candidates::create<AllNodes>(search, k, range);
 }
 
-void sweep(IndexSearch *search)
+void sweep(IndexSearch *search, float within)
 {
 	IndexReader &reader = search->reader;
 	if (current_entry_point(reader, search->query) == kNoNode)
@@ -172,10 +172,13 @@ void sweep(IndexSearch *search)
 				return true;
 		return false;
 	};
+	const auto collect = [&](uint32 id, const NodeHeader &header, float distance, const void *value) {
+		if (const float bound = bound_of(reader, search->query, search->progress, distance, value); !(bound > within))
+			add_rows(search, known, id, header, {distance, bound});
+	};
 	BufferAccessStrategy ring = GetAccessStrategy(BAS_BULKREAD);
 	for_each_page(reader, ring, has_news, [&](std::span<const uint32> ids) {
-		score_nodes(reader.graph, search->query.core, search->layer.counters, ids.data(), ids.size(),
-					collect_rows(search, known));
+		score_nodes(reader.graph, search->query.core, search->layer.counters, ids.data(), ids.size(), collect);
 	});
 	FreeAccessStrategy(ring);
 }

@@ -8,8 +8,8 @@
 
 namespace vecext::hnsw {
 
-/* Adds all rows that a scan has not found yet. */
-void sweep(IndexSearch *search);
+/* Adds the rows that a scan has not found yet, and that may lie within a distance. */
+void sweep(IndexSearch *search, float within = kNoRange);
 
 /* Whether to sweep when no edge leads on. Not through an index that is mostly empty. */
 bool sweep_pays(const IndexSearch *search);

@@ -11,7 +11,9 @@
 #include "hnsw/search/far_query.h"
 #include "hnsw/search/query_arena.h"
 #include "hnsw/search/result_pages.h"
+#include "hnsw/search/unpopular_nodes.h"
 #include "pg/read_ahead.h"
+#include "vecext/packed/nearest.h"
 
 namespace vecext::hnsw {
 
@@ -86,7 +88,9 @@ bool CopyWalk::begin(IndexSearch *search)
 	const uint32 known = rows.size();
 	if (!run_round(*open.copy, promised_ef(search->progress)))
 		return false;
-	if (!far_query_needs_more(*search) || !may_be_far() || !is_far_query(search, {rows.begin() + known, rows.end()}))
+	scans_codes_ = needs_scan_of_copy(search, graph, walk_.measured());
+	if (!scans_codes_ && !(far_query_needs_more(*search) && may_be_far() &&
+						   is_far_query(search, nearest_nodes({rows.begin() + known, rows.end()}))))
 		return true;
 	raise_effort_for_far_query(search);
 	return run_round(*open.copy, promised_ef(search->progress));
@@ -207,6 +211,8 @@ GraphWay CopyWalk::settle(const SharedCopy &copy, uint32 ef)
 	packed::EndRule rule = packed::end_rule(rank_, ef);
 	if (is_lean_)
 		rule.least_nodes = std::max(rule.least_nodes, search_->progress.wants.ef);
+	if (scans_codes_ && entered_ < rule.most_steps)
+		enter_by_codes(copy.graph, rule);
 	packed::WalkEnd end = packed::WalkEnd::kPaused;
 	while ((end = walk_.settle(copy.graph, rule)) == packed::WalkEnd::kPaused)
 		CHECK_FOR_INTERRUPTS();
@@ -218,6 +224,19 @@ GraphWay CopyWalk::settle(const SharedCopy &copy, uint32 ef)
 	if (end == packed::WalkEnd::kTooCoarse)
 		return GraphWay::kTooCoarse;
 	return is_lean_ ? GraphWay::kLeanCopy : GraphWay::kCopy;
+}
+
+/* Gives the walk the best records of the whole copy. They are enough for the next rounds too. */
+void CopyWalk::enter_by_codes(const packed::Graph &graph, const packed::EndRule &rule)
+{
+	constexpr uint32 kPerStep = 4;
+	entered_ = kPerStep * rule.most_steps;
+	packed::CodeScan scan(query_arena(search_->reader.context), entered_);
+	while (scan.advance(graph, query_))
+		CHECK_FOR_INTERRUPTS();
+	for (const packed::CodeScan::Estimate &estimate : scan.best())
+		walk_.enter(graph, estimate.record);
+	search_->layer.counters.estimates += scan.scanned();
 }
 
 /* Adds the rows of the nodes that can lie within the horizon. False if most nodes of the walk can: then rounding errors

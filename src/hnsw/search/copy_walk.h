@@ -42,6 +42,7 @@ private:
 	bool may_be_far();
 	bool run_round(const SharedCopy &copy, uint32 ef);
 	GraphWay settle(const SharedCopy &copy, uint32 ef);
+	void enter_by_codes(const packed::Graph &graph, const packed::EndRule &rule);
 	bool collect_nearest();
 	float bound_at_rank(uint32 rank);
 	float reach_of_results();
@@ -59,7 +60,9 @@ private:
 	packed::Walk walk_;
 	VisitedSet nodes_ = {}; /* a node may have had two records during the walk */
 	uint32 rank_ = 0;
-	bool is_last_ = false; /* this round adds all nodes that the walk has measured */
+	bool is_last_ = false;     /* this round adds all nodes that the walk has measured */
+	bool scans_codes_ = false; /* see unpopular_nodes.h */
+	uint32 entered_ = 0;       /* records that the last such scan sought */
 	uint32 counted_steps_ = 0;
 	uint64 counted_estimates_ = 0;
 

@@ -14,26 +14,45 @@ namespace vecext::hnsw {
 
 namespace {
 
-/* Calls `use` with the exact value of a node, unless the node is gone. */
-template <class Use> void visit_exact_value(PageGraph &graph, uint32 node, Use use)
+/* Calls `use` with the value of a node, unless the node is gone. If only the table has it, the code stands in. */
+template <class Use> void visit_value(IndexSearch *search, uint32 node, Use use)
 {
-	const bool is_apart = graph.handle().format.values_apart();
+	PageGraph &graph = search->reader.graph;
+	const IndexFormat &format = graph.handle().format;
+	void *decoded = format.exact_in_heap() ? palloc(graph.handle().value_bytes(nullptr)) : nullptr;
 	NodeHeader header = {};
 	const bool is_present = graph.visit(node, [&](ConstNodeRecord record) {
 		header = record.header();
-		if (!is_apart)
+		if (decoded != nullptr)
+			use(Value{decoded, search->query.coder.decode(record.value(), decoded)});
+		else if (!format.values_apart())
 			use(Value{record.value(), header.norm});
 	});
-	if (is_present && is_apart)
+	if (is_present && format.values_apart())
 		graph.visit_value(header, [&](const void *value) { use(Value{value, header.norm}); });
+	if (decoded != nullptr)
+		pfree(decoded);
 }
 
-/* The graph's distance. By inner product it is the cosine distance, because a query's length means nothing there. */
+bool goes_by_angles(const GraphDistance &distance)
+{
+	return distance.metric() == Metric::kCosine || distance.metric() == Metric::kInnerProduct;
+}
+
+/* The graph's distance, or else the cosine distance. A query's length means nothing by inner product either. */
 double separation(const GraphDistance &distance, const Value &a, const Value &b)
 {
-	if (distance.metric() != Metric::kInnerProduct)
-		return distance(a, b);
-	return 1 + distance(a, b) / std::sqrt(double{distance(a, a)} * distance(b, b));
+	if (distance.metric() == Metric::kInnerProduct)
+		return 1 + distance(a, b) / std::sqrt(double{distance(a, a)} * distance(b, b));
+	return distance.metric() == Metric::kCosine ? distance(a, b) / 2 : distance(a, b);
+}
+
+/* Cosine distances hardly exceed 1, so no query lies twice as far as a wide edge. There the cosines are compared. */
+double longest_short_edge(const GraphDistance &distance, double to_query)
+{
+	constexpr double kTimesAnEdge = 2, kTimesTheCosine = 3;
+	const double by_distance = to_query / kTimesAnEdge;
+	return goes_by_angles(distance) ? std::max(by_distance, 1 - kTimesTheCosine * std::abs(1 - to_query)) : by_distance;
 }
 
 constexpr uint32 kSampledNodes = 4, kShortEdges = 3;
@@ -54,24 +73,14 @@ NodeSample sample_edges(PageGraph &graph, uint32 node)
 	return ends;
 }
 
-/* The nearest row beyond a distance, or null. The rows of a node are equally far. */
-const FoundRow *next_node(std::span<const FoundRow> rows, float distance)
-{
-	const FoundRow *best = nullptr;
-	for (const FoundRow &row : rows)
-		if (row.distance > distance && (best == nullptr || row.distance < best->distance))
-			best = &row;
-	return best;
-}
-
 /* Counts the sampled edges of a node that are much shorter than its distance from the query. It stops as soon as it
  * knows whether there are kShortEdges. */
-uint32 count_short_edges(PageGraph &graph, const Value &query, uint32 node)
+uint32 count_short_edges(IndexSearch *search, uint32 node)
 {
-	constexpr double kTimesAnEdge = 2;
+	PageGraph &graph = search->reader.graph;
 	void *own_data = nullptr;
 	Value own = {};
-	visit_exact_value(graph, node, [&](const Value &value) {
+	visit_value(search, node, [&](const Value &value) {
 		const uint32 bytes = graph.handle().value_bytes(value.data);
 		own_data = memcpy(palloc(bytes), value.data, bytes);
 		own = {own_data, value.norm};
@@ -80,12 +89,12 @@ uint32 count_short_edges(PageGraph &graph, const Value &query, uint32 node)
 		return 0;
 	const auto [ends, count] = sample_edges(graph, node);
 	const GraphDistance distance = graph.handle().distance();
-	const double longest_short_edge = separation(distance, own, query) / kTimesAnEdge;
+	const double longest = longest_short_edge(distance, separation(distance, own, search->query.core.value));
 	uint32 short_edges = 0;
 	for (uint32 i = 0; short_edges < kShortEdges && short_edges + count - i >= kShortEdges; i++)
-		visit_exact_value(graph, ends[i], [&](const Value &end) {
+		visit_value(search, ends[i], [&](const Value &end) {
 			const double length = separation(distance, own, end);
-			short_edges += length > 0 && length < longest_short_edge ? 1 : 0; /* a twin tells nothing */
+			short_edges += length > 0 && length < longest ? 1 : 0; /* a twin tells nothing */
 		});
 	pfree(own_data);
 	return short_edges;
@@ -100,26 +109,26 @@ float ef_of_far_query(const IndexSearch &search)
 	return ef_for_hard_queries(search.aim.target.recall) / static_cast<float>(search.progress.widening);
 }
 
-bool aims_at_recall(const IndexSearch &search)
-{
-	return search.aim.target.recall > 0 && search.aim.target.recall < 1;
-}
-
 } /* namespace */
 
-bool is_far_query(IndexSearch *search, std::span<const FoundRow> rows)
+NearestNodes nearest_nodes(std::span<const FoundRow> rows)
+{
+	NearestNodes nearest;
+	for (const FoundRow &row : rows)
+		nearest.offer(row.distance, row.node);
+	return nearest;
+}
+
+bool is_far_query(IndexSearch *search, const NearestNodes &nearest)
 {
 	constexpr uint32 kMostWithoutShortEdge = 4; /* a usual query ends here, after a few reads */
-	const SearchQuery &query = search->query.core;
-	if (!aims_at_recall(*search) || query.examples != nullptr || search->reader.handle->format.exact_in_heap())
+	if (!aims_at_recall(*search) || search->query.examples != nullptr)
 		return false;
-	const FoundRow *row = next_node(rows, -kNoRange);
-	for (uint32 rank = 0, without = 0; row != nullptr && rank < kLeastRank && without < kMostWithoutShortEdge; rank++) {
-		const uint32 short_edges = count_short_edges(search->reader.graph, query.value, row->node);
+	for (uint32 rank = 0, without = 0; rank < nearest.count && without < kMostWithoutShortEdge; rank++) {
+		const uint32 short_edges = count_short_edges(search, nearest.nodes[rank].id);
 		if (short_edges == kShortEdges)
 			return true;
 		without += short_edges == 0 ? 1 : 0;
-		row = next_node(rows, row->distance);
 	}
 	return false;
 }
@@ -133,9 +142,7 @@ bool far_query_needs_more(const IndexSearch &search)
 
 void raise_effort_for_far_query(IndexSearch *search)
 {
-	ScanProgress &progress = search->progress;
-	progress.least_ef = std::max(progress.least_ef, static_cast<uint32>(std::lround(ef_of_far_query(*search))));
-	progress.wants.ef = std::max(progress.wants.ef, progress.least_ef);
+	raise_effort(search, static_cast<uint32>(std::lround(ef_of_far_query(*search))));
 }
 
 } /* namespace vecext::hnsw */

@@ -198,6 +198,26 @@ bool can_bound_in_copy(const IndexSearch *search)
 	return open_copy(reader.index, *reader.handle, search->given.is_ordered).way == GraphWay::kCopy;
 }
 
+void raise_effort(IndexSearch *search, uint32 ef)
+{
+	ScanProgress &progress = search->progress;
+	progress.least_ef = std::max(progress.least_ef, ef);
+	progress.wants.ef = std::max(progress.wants.ef, ef);
+}
+
+void aim_at_pages(IndexSearch *search)
+{
+	if (!aims_at_recall(*search) || std::exchange(search->curve, kPagesCurve) == kPagesCurve)
+		return;
+	RecallAim &aim = search->aim;
+	const uint32 k = search->progress.wants.k;
+	aim.effort = effort_for_target(search->reader.index, search->meta, kPagesCurve, aim.target);
+	const float wanted = aim.effort.for_limit(k > 0 ? k : kLeastRank);
+	const auto ef = static_cast<uint32>(std::min<float>(std::ceil(wanted), kMostProbed));
+	aim.wants.ef = std::max(aim.wants.ef, ef);
+	raise_effort(search, ef);
+}
+
 void leave_copy(IndexSearch *search)
 {
 	if (search->way == GraphWay::kCopy || search->way == GraphWay::kLeanCopy)

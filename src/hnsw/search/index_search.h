@@ -69,6 +69,17 @@ void prepare_source(IndexSearch *search);
 void prepare_codes_of_nodes(IndexSearch *search, const MetaPage &meta);
 void prepare_beam(IndexSearch *search, const MetaPage &meta, uint32 ef);
 
+/* Whether the effort follows a target of recall, and not a fixed ef. */
+inline bool aims_at_recall(const IndexSearch &search)
+{
+	return search.aim.target.recall > 0 && search.aim.target.recall < 1;
+}
+
+/* Both change search->progress, for the next walk. The second is for a search whose effort came from a curve of the
+ * copy, but which walks pages after all. */
+void raise_effort(IndexSearch *search, uint32 ef);
+void aim_at_pages(IndexSearch *search);
+
 /* Notes that a source reads pages although a copy was expected. */
 void leave_copy(IndexSearch *search);
 

@@ -8,6 +8,7 @@
 #include "hnsw/search/collect_rows.h"
 #include "hnsw/search/descent.h"
 #include "hnsw/search/far_query.h"
+#include "hnsw/search/unpopular_nodes.h"
 
 namespace vecext::hnsw {
 
@@ -84,6 +85,15 @@ const FoundRow *row_at_rank(std::span<const FoundRow> rows, size_t rank)
 		count = std::min(count + 1, rank);
 	}
 	return best[count - 1];
+}
+
+/* Infinite if there are too few rows. */
+float distance_at_rank(std::span<FoundRow> rows, size_t rank)
+{
+	if (rank >= rows.size())
+		return kNoRange;
+	std::ranges::nth_element(rows, rows.begin() + static_cast<ptrdiff_t>(rank), {}, &FoundRow::distance);
+	return rows[rank].distance;
 }
 
 /* If the beam has ended in a tight group, this prepares the next search for it. */
@@ -199,6 +209,7 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 {
 	ScanProgress &progress = search->progress;
 	ArenaVector<FoundRow> &rows = search->found.rows;
+	aim_at_pages(search);
 	prepare_beam(search, meta, progress.wants.ef);
 	search->layer.keep_discarded = progress.wants.iteration != IterativeScan::kOff;
 	search->layer.coded &= !progress.ignores_edge_codes;
@@ -209,10 +220,15 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 					 is_fine && is_resumable(progress.wants) && hnsw_oversampling == 1};
 	const uint32 known = rows.size();
 	search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, &walk);
-	/* A wider beam adds only the rows at its edge, which tell nothing of the nearest. */
-	if (progress.beams++ > 0)
-		return;
 	const auto found = [&] { return std::span(rows.begin() + known, rows.end()); };
+	/* A wider beam adds only the rows at its edge, which tell nothing of the nearest. */
+	const bool is_first = progress.beams++ == 0;
+	if (is_first)
+		progress.sweeps = needs_scan_of_pages(search, found());
+	if (progress.sweeps)
+		sweep(search, distance_at_rank(found(), std::max(progress.wants.ef, progress.wants.trusted_rank)));
+	if (!is_first || progress.sweeps)
+		return;
 	WideEntries wide = {};
 	const auto repeat = [&] {
 		progress.tuples_visited = 0;
@@ -223,7 +239,7 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 							&walk);
 	};
 	const auto prepare_for_far_query = [&] {
-		if (!may_be_far(*search) || !is_far_query(search, found()))
+		if (!may_be_far(*search) || !is_far_query(search, nearest_nodes(found())))
 			return false;
 		wide = descend_widely(search->reader, search->query.core, meta.state.entry_point, search->layer.counters);
 		const bool needs_more = far_query_needs_more(*search);
@@ -247,6 +263,7 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 	if (search->layer.coded && (ends_in_near_copies(*search, found()) || edge_codes_are_blind(walk, found()))) {
 		progress.ignores_edge_codes = true;
 		search->layer.coded = false;
+		raise_effort(search, aims_at_recall(*search) ? kDefaultEfSearch : 0); /* this beam does not stretch */
 		repeat();
 	}
 	if (!search->layer.coded && ends_in_near_copies(*search, found())) {

@@ -102,6 +102,11 @@ def unlike_rows(queries: np.ndarray) -> np.ndarray:
     return unlike
 
 
+def against_rows(life: Life, queries: np.ndarray) -> np.ndarray:
+    """The part that all rows share is reversed."""
+    return queries - 2 * life.values[life.is_live].mean(axis=0)
+
+
 def near_disturbance(life: Life, queries: np.ndarray) -> np.ndarray:
     return life.values[np.resize(life.disturbed, len(queries))] * 0.8 + queries * 0.2
 
@@ -125,6 +130,8 @@ def figures_of_stage(life: Life) -> Iterator[Figure]:
     yield from recall(life, f"WHERE {where[0]}", few, where=where)
     if life.metric != "l2":
         yield from recall(life, "queries unlike the rows", unlike_rows(few))
+    if life.metric == "ip":
+        yield from recall(life, "queries against the rows", against_rows(life, few))
     if len(life.disturbed):
         yield from recall(life, "queries near changed rows", near_disturbance(life, few))
     if lowers_effort(life):

@@ -109,7 +109,29 @@ TEST_P(PackedMetric, CodesBoundTheNearestNodeAsVectorsDo)
 	}
 }
 
-/* If other nodes made the count begin again, twins would take several ranks. */
+/* With one edge each, a walk alone reaches few nodes. */
+TEST_P(PackedMetric, AScanOfCodesLeadsAWalkToTheNearestNodes)
+{
+	constexpr uint32_t kNodes = 1500, kWanted = 100;
+	Mirror mirror(GetParam(), 64, kNodes, 1, 5);
+	for (int i = 0; i < 10; i++) {
+		const std::vector<float> vector = mirror.draw();
+		MirrorSearch search(mirror, vector);
+		CodeScan scan(search.memory.arena(), kWanted);
+		while (scan.advance(mirror.graph, search.query)) {
+		}
+		ASSERT_EQ(scan.scanned(), kNodes);
+		ASSERT_EQ(scan.best().size(), kWanted);
+		for (const CodeScan::Estimate &estimate : scan.best())
+			search.walk.enter(mirror.graph, estimate.record);
+		ASSERT_EQ(search.settle(end_rule(10, 40)), WalkEnd::kSettled);
+		const std::set<uint32_t> found = measured_nodes(search.walk);
+		const std::vector<uint32_t> order = mirror.order(vector);
+		for (const uint32_t node : std::span(order).first(10))
+			EXPECT_TRUE(found.contains(node)) << node;
+	}
+}
+
 /* Without clusters, the steps decide the recall. Those that it needs rise as a power of the rank. */
 TEST(PackedEndRule, AllowsTheStepsThatACurveInterpolates)
 {
@@ -126,6 +148,7 @@ TEST(PackedEndRule, AllowsTheStepsThatACurveInterpolates)
 	}
 }
 
+/* If other nodes made the count begin again, twins would take several ranks. */
 TEST(PackedTwins, AWalkCountsThemAcrossOtherNodes)
 {
 	constexpr uint32_t kNodes = 400, kStep = 8;

@@ -1,0 +1,92 @@
+/*
+ * unpopular_nodes.cpp: see unpopular_nodes.h.
+ */
+#include <algorithm>
+
+#include "hnsw/search/unpopular_nodes.h"
+
+namespace vecext::hnsw {
+
+namespace {
+
+bool may_have_unpopular_nodes(const IndexSearch &search)
+{
+	const IndexHandle &handle = *search.reader.handle;
+	return handle.metric() == Metric::kInnerProduct && handle.element() != ElementType::kSparse &&
+		   aims_at_recall(search) && search.query.examples == nullptr &&
+		   search.progress.wants.iteration == IterativeScan::kOff;
+}
+
+/* Whether fewer than three in five edges of these nodes have an edge back. It is a sequential test, so a usual query
+ * ends after about a dozen edges. copy_ends(node, ends) writes at most LayerSearch::kMaxSlots, and returns how many. */
+template <class CopyEnds> bool have_one_way_edges(const NearestNodes &nearest, CopyEnds copy_ends)
+{
+	constexpr int kMutual = 2, kOneWay = -3, kSurelyPopular = 16, kSurelyUnpopular = -48;
+	constexpr uint32 kEdgesPerNode = 16;
+	uint32 ends[LayerSearch::kMaxSlots];
+	int evidence = 0;
+	for (uint32 round = 0; round < kEdgesPerNode; round++)
+		for (uint32 rank = 0; rank < nearest.count; rank++) {
+			const uint32 node = nearest.nodes[rank].id, count = copy_ends(node, ends);
+			if (count == 0)
+				continue;
+			/* Edges back come last in a list, so each round samples all of its parts. */
+			const uint32 end = ends[(round + rank * count / nearest.count) % count];
+			const std::span back(ends, copy_ends(end, ends));
+			evidence += std::ranges::find(back, node) != back.end() ? kMutual : kOneWay;
+			if (evidence >= kSurelyPopular || evidence <= kSurelyUnpopular)
+				return evidence < 0;
+		}
+	return evidence < 0;
+}
+
+/* Then shorter rows would be better, and nothing near the walk tells whether there are any. */
+bool points_away(const NearestNodes &nearest)
+{
+	return nearest.count > 0 && nearest.nodes[nearest.count - 1].distance > 0;
+}
+
+} /* namespace */
+
+bool needs_scan_of_pages(IndexSearch *search, std::span<const FoundRow> rows)
+{
+	constexpr BlockNumber kMostBlocksByDefault = 16384;
+	if (!may_have_unpopular_nodes(*search))
+		return false;
+	const auto copy_ends = [&](uint32 node, uint32 *ends) {
+		const uint32 *last = ends;
+		search->reader.graph.visit(node, [&](ConstNodeRecord record) {
+			last = std::remove_copy(record.ids(), record.ids() + record.header().slots_used, ends, kNoNode);
+		});
+		return static_cast<uint32>(last - ends);
+	};
+	const NearestNodes nearest = nearest_nodes(rows);
+	return (points_away(nearest) || (have_one_way_edges(nearest, copy_ends) && is_far_query(search, nearest))) &&
+		   (search->aim.target.is_explicit || RelationGetNumberOfBlocks(search->reader.index) <= kMostBlocksByDefault);
+}
+
+/* A list that changes meanwhile only disturbs the sample. */
+bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, std::span<const packed::Measured> measured)
+{
+	constexpr uint64 kMostNodesByDefault = 1000000;
+	if (!may_have_unpopular_nodes(*search) ||
+		(!search->aim.target.is_explicit && search->meta.state.node_count > kMostNodesByDefault))
+		return false;
+	const auto copy_ends = [&](uint32 record, uint32 *ends) {
+		if (record == packed::kNoRecord || record >= graph.shape.records)
+			return 0U;
+		packed::Head &head = graph.head(record);
+		const uint32 *targets = packed::Graph::targets(head);
+		const uint32 used = std::min<uint32>(head.slots_used, graph.shape.slots());
+		return static_cast<uint32>(std::remove_copy(targets, targets + used, ends, packed::kNoRecord) - ends);
+	};
+	NearestNodes nearest;
+	for (const packed::Measured &node : measured)
+		nearest.offer(node.bounds.least, node.node);
+	NearestNodes records = nearest;
+	for (Candidate &record : std::span(records.nodes, records.count))
+		record.id = graph.record_of(record.id);
+	return points_away(nearest) || (have_one_way_edges(records, copy_ends) && is_far_query(search, nearest));
+}
+
+} /* namespace vecext::hnsw */
