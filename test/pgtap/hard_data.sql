@@ -157,7 +157,26 @@ SELECT cmp_ok(max(codes_scored(v)), '<', 1500::bigint, 'queries like such rows s
 SET hnsw.ef_search = 40;
 SELECT cmp_ok(codes_scored(array_fill(-1, '{128}')::vector), '<', 1500::bigint, 'nor does a search with a fixed effort');
 RESET hnsw.ef_search;
-DROP TABLE item;
+
+-- On pages, these take a filtered walk.
+SET hnsw.use_copy = off;
+CREATE TABLE ask AS SELECT q, (SELECT v <#> q FROM positive ORDER BY 1 OFFSET 10 LIMIT 1) AS bound,
+	ARRAY(SELECT id FROM positive WHERE id % 16 = 0 ORDER BY v <#> q LIMIT 10) AS best
+FROM (SELECT v - array_fill(1, '{128}')::vector FROM mixture WHERE id % 600 = 0) s (q);
+SELECT is(count(*), 100::bigint, 'a range against the rows')
+FROM ask, LATERAL (SELECT id FROM item WHERE v <#> q < bound ORDER BY v <#> q LIMIT 20) s;
+SET vecext.filter_strategy = lazy;
+SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.97, 'a filter against the rows')
+FROM ask, LATERAL (SELECT id FROM item WHERE id % 16 = 0 ORDER BY v <#> q LIMIT 10) s;
+RESET vecext.filter_strategy;
+RESET hnsw.use_copy;
+
+TRUNCATE item;
+INSERT INTO item SELECT id, l2_normalize(v) FROM positive;
+REINDEX INDEX item_v;
+DO $$BEGIN PERFORM hnsw_prewarm('item_v'); END$$;
+SELECT cmp_ok(max(codes_scored(q)), '<', 3000::bigint, 'rows of one length need no scan') FROM ask;
+DROP TABLE item, ask;
 
 -- Without the longest rows, the next ones must lead to each other by their products.
 DO 'BEGIN PERFORM setseed(0.8); END';

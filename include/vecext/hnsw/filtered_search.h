@@ -378,6 +378,23 @@ void enter_filtered(Graph &graph, const SearchQuery &query, FilteredLayerSearch 
 	}
 }
 
+/* After a search: judges a node too, unless the search has. It keeps nothing of the node, so call it only once. */
+template <class Graph, class Accept>
+void judge_unmet(Graph &graph, const SearchQuery &query, FilteredLayerSearch &search, uint32_t id, Accept accept)
+{
+	const float *estimate = graph.layout().coded() ? search.estimates.find(id) : nullptr;
+	if (graph.layout().coded() ? estimate != nullptr && *estimate == EstimateTable::kExpanded
+							   : search.visited.contains(id))
+		return;
+	MetNode node = {.header = {}, .id = id, .distance = 0, .astray = 0};
+	search.counters.nodes_visited++;
+	if (!detail::read_score(graph, query, &node))
+		return;
+	if (query.estimator.is_blurred(node.distance))
+		detail::measure_apart(graph, query, node.header, search.counters, &node.distance);
+	detail::judge(query, search, id, node.header, node.distance, accept);
+}
+
 /* Searches until done (true) or told to stop by proceed() (false). */
 template <class Graph, class Accept, class Announce, class Proceed>
 bool run_filtered(Graph &graph, const SearchQuery &query, FilteredLayerSearch &search, Accept accept, Announce announce,

@@ -14,9 +14,10 @@ namespace {
 
 constexpr uint64 kPagesPerNode = 8; /* beyond this an index counts as mostly empty */
 
-/* Asks selects(record) about the records of each page under one lock. Then calls read(ids) with no page locked. */
+/* Asks selects(record) about the records of each page under one lock. Then calls read(ids) with no page locked.
+ * False if that has returned false, which ends it. */
 template <class Selects, class Read>
-void for_each_page(IndexReader &reader, BufferAccessStrategy ring, Selects selects, Read read)
+bool for_each_page(IndexReader &reader, BufferAccessStrategy ring, Selects selects, Read read)
 {
 	const IndexFormat &format = reader.handle->format;
 	const BlockNumber blocks = RelationGetNumberOfBlocks(reader.index);
@@ -38,9 +39,12 @@ void for_each_page(IndexReader &reader, BufferAccessStrategy ring, Selects selec
 				ids[count++] = id;
 		}
 		LockBuffer(buffer, BUFFER_LOCK_UNLOCK);
-		read(std::span<const uint32>(ids, count));
+		const bool goes_on = read(std::span<const uint32>(ids, count));
 		ReleaseBuffer(buffer); /* a second pin within the first leaves the buffer to the ring */
+		if (!goes_on)
+			return false;
 	}
+	return true;
 }
 
 /* It tests only the rows that can be among the k nearest so far, so its memory does not grow with the graph. */
@@ -88,6 +92,7 @@ private:
 		for_each_page(reader_, nullptr, may_be_near, [&](std::span<const uint32> ids) {
 			for (const uint32 node : ids)
 				read_node(node);
+			return true;
 		});
 	}
 
@@ -179,8 +184,19 @@ void sweep(IndexSearch *search, float within)
 	BufferAccessStrategy ring = GetAccessStrategy(BAS_BULKREAD);
 	for_each_page(reader, ring, has_news, [&](std::span<const uint32> ids) {
 		score_nodes(reader.graph, search->query.core, search->layer.counters, ids.data(), ids.size(), collect);
+		return true;
 	});
 	FreeAccessStrategy(ring);
+}
+
+bool visit_live_nodes(IndexReader &reader, VisitNodes visit, void *state)
+{
+	const auto is_live = [](ConstNodeRecord record) { return record.header().state == NodeState::kLive; };
+	BufferAccessStrategy ring = GetAccessStrategy(BAS_BULKREAD);
+	const bool has_ended =
+		for_each_page(reader, ring, is_live, [&](std::span<const uint32> ids) { return visit(state, ids); });
+	FreeAccessStrategy(ring);
+	return has_ended;
 }
 
 bool sweep_pays(const IndexSearch *search)
@@ -204,7 +220,10 @@ bool has_met_all_rows(IndexSearch *search, uint64 nodes)
 		return false;
 	uint64 stored = 0;
 	const auto is_node = [](ConstNodeRecord record) { return record.header().state != NodeState::kFree; };
-	for_each_page(reader, nullptr, is_node, [&](std::span<const uint32> ids) { stored += ids.size(); });
+	for_each_page(reader, nullptr, is_node, [&](std::span<const uint32> ids) {
+		stored += ids.size();
+		return true;
+	});
 	return stored <= nodes;
 }
 

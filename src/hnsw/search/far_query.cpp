@@ -133,6 +133,20 @@ bool is_far_query(IndexSearch *search, const NearestNodes &nearest)
 	return false;
 }
 
+bool have_one_length(IndexSearch *search, const NearestNodes &nearest)
+{
+	constexpr float kRounding = 0.005F;
+	const GraphDistance distance = search->reader.handle->distance();
+	float least = kNoRange, most = 0;
+	for (const Candidate &node : std::span(nearest.nodes, nearest.count))
+		visit_value(search, node.id, [&](const Value &value) {
+			const float squared = -distance(value, value);
+			least = std::min(least, squared);
+			most = std::max(most, squared);
+		});
+	return most - least <= kRounding * most;
+}
+
 bool far_query_needs_more(const IndexSearch &search)
 {
 	constexpr float kLeastGain = 1.5F;

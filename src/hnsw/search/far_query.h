@@ -12,7 +12,7 @@ namespace vecext::hnsw {
 
 /* The best nodes of a walk, nearest first. Of nodes that are equally far, it has only one. */
 struct NearestNodes {
-	Candidate nodes[kLeastRank + 1];
+	Candidate nodes[kLeastRank + 1] = {};
 	uint32 count = 0;
 
 	void offer(float distance, uint32 id)
@@ -32,6 +32,9 @@ NearestNodes nearest_nodes(std::span<const FoundRow> rows);
 
 /* Call it after a first walk. False unless the search aims at a recall. It reads a few nodes with their values. */
 bool is_far_query(IndexSearch *search, const NearestNodes &nearest);
+
+/* By inner product: whether their values are about equally long. Decoded codes seldom are. */
+bool have_one_length(IndexSearch *search, const NearestNodes &nearest);
 
 /* Whether a far query needs so much more effort than the search has that a second walk repays it. */
 bool far_query_needs_more(const IndexSearch &search);

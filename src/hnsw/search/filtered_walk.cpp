@@ -10,6 +10,7 @@
 #include "hnsw/search/all_nodes.h"
 #include "hnsw/search/collect_rows.h"
 #include "hnsw/search/descent.h"
+#include "hnsw/search/unpopular_nodes.h"
 #include "vecext/hnsw/filtered_search.h"
 #include "vecext/hnsw/rounded_value.h"
 
@@ -119,6 +120,8 @@ private:
 	{
 		return [this](uint32 id, const NodeHeader &header, float distance) {
 			uint32 matches = 0;
+			if (!request_.is_among_matches)
+				nearest_.offer(distance, id);
 			for (int i = 0; header.state == NodeState::kLive && header.level == 0 && i < header.row_count; i++)
 				if (is_wanted(search_->reader, header, i, pending_))
 					matches += accept_row(header.rows[i], distance);
@@ -197,6 +200,14 @@ private:
 		return !walk.has_ended_ || walk.layer_.counters.exact_distances + walk.layer_.counters.estimates > 0;
 	}
 
+	static bool judge_nodes(void *state, std::span<const uint32> ids)
+	{
+		auto &walk = *static_cast<FilteredWalk *>(state);
+		for (const uint32 id : ids)
+			judge_unmet(walk.search_->reader.graph, walk.search_->query.core, walk.layer_, id, walk.acceptor());
+		return !walk.is_spent();
+	}
+
 	void walk(uint32 candidate_count)
 	{
 		IndexReader &reader = search_->reader;
@@ -204,6 +215,7 @@ private:
 		const WalkThrough among =
 			request_.matches_are_dense ? WalkThrough::kMatchesAndFarther : WalkThrough::kMatchesAndNext;
 		rows_->clear();
+		nearest_ = {};
 		estimated_range_ = range_of_estimates(search_, request_.range);
 		layer_ = {};
 		layer_.init(arena, reader.handle->layouts[0], request_.ef, is_among ? request_.ef_of_matches : candidate_count,
@@ -217,6 +229,8 @@ private:
 		} else {
 			search_from_top(reader, search_->query, search_->layer, top, walk_from, this);
 		}
+		if (has_ended_ && needs_scan_of_pages(search_, nearest_))
+			has_ended_ = visit_live_nodes(reader, judge_nodes, this);
 		publish_counters(search_, layer_.counters);
 		publish_counters(search_, search_->layer.counters); /* of the descent */
 	}
@@ -242,6 +256,7 @@ private:
 	ArenaVector<candidates::Candidate> *rows_ = nullptr;
 	ArenaVector<uint64> pending_; /* sorted keys of the pending rows that were measured */
 	FilteredLayerSearch layer_ = {};
+	NearestNodes nearest_;
 	float estimated_range_ = 0; /* the range for estimates by nodes' codes, which err */
 	double squared_errors_ = 0; /* of the estimates of the rows */
 	bool has_ended_ = true;     /* by itself */

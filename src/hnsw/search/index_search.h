@@ -44,6 +44,7 @@ struct IndexSearch {
 	RecallAim aim;
 	bool has_full_copy;
 	bool is_counted;
+	bool has_unpopular_answer; /* unpopular_nodes.h */
 	candidates::SearchStats stats_before;
 	NodeSample sample;
 

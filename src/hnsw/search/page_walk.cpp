@@ -223,11 +223,10 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 	const auto found = [&] { return std::span(rows.begin() + known, rows.end()); };
 	/* A wider beam adds only the rows at its edge, which tell nothing of the nearest. */
 	const bool is_first = progress.beams++ == 0;
-	if (is_first)
-		progress.sweeps = needs_scan_of_pages(search, found());
-	if (progress.sweeps)
-		sweep(search, distance_at_rank(found(), std::max(progress.wants.ef, progress.wants.trusted_rank)));
-	if (!is_first || progress.sweeps)
+	if (progress.wants.iteration == IterativeScan::kOff && may_have_unpopular_nodes(*search) &&
+		needs_scan_of_pages(search, is_first ? nearest_nodes(found()) : NearestNodes{}))
+		return sweep(search, distance_at_rank(found(), std::max(progress.wants.ef, progress.wants.trusted_rank)));
+	if (!is_first)
 		return;
 	WideEntries wide = {};
 	const auto repeat = [&] {

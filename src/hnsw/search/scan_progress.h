@@ -25,7 +25,6 @@ struct ScanProgress {
 	uint32 beams = 0;                /* that have walked pages from the top */
 	uint32 widening = 1;             /* of the beam on pages */
 	bool ignores_edge_codes = false; /* they have proved blind to this query */
-	bool sweeps = false;             /* after each beam (unpopular_nodes.h) */
 	float growth = 1;                /* of the same beam, by beam_growth() */
 };
 

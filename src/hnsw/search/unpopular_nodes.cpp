@@ -9,14 +9,6 @@ namespace vecext::hnsw {
 
 namespace {
 
-bool may_have_unpopular_nodes(const IndexSearch &search)
-{
-	const IndexHandle &handle = *search.reader.handle;
-	return handle.metric() == Metric::kInnerProduct && handle.element() != ElementType::kSparse &&
-		   aims_at_recall(search) && search.query.examples == nullptr &&
-		   search.progress.wants.iteration == IterativeScan::kOff;
-}
-
 /* Whether fewer than three in five edges of these nodes have an edge back. It is a sequential test, so a usual query
  * ends after about a dozen edges. copy_ends(node, ends) writes at most LayerSearch::kMaxSlots, and returns how many. */
 template <class CopyEnds> bool have_one_way_edges(const NearestNodes &nearest, CopyEnds copy_ends)
@@ -40,15 +32,23 @@ template <class CopyEnds> bool have_one_way_edges(const NearestNodes &nearest, C
 	return evidence < 0;
 }
 
-/* Then shorter rows would be better, and nothing near the walk tells whether there are any. */
-bool points_away(const NearestNodes &nearest)
+/* Then a shorter row would be better, and nothing near the walk tells whether there is one. */
+bool points_away(IndexSearch *search, const NearestNodes &nearest)
 {
-	return nearest.count > 0 && nearest.nodes[nearest.count - 1].distance > 0;
+	return nearest.count > 0 && nearest.nodes[nearest.count - 1].distance > 0 &&
+		   !options_of(search->reader.index).normalized && !have_one_length(search, nearest);
 }
 
 } /* namespace */
 
-bool needs_scan_of_pages(IndexSearch *search, std::span<const FoundRow> rows)
+bool may_have_unpopular_nodes(const IndexSearch &search)
+{
+	const IndexHandle &handle = *search.reader.handle;
+	return handle.metric() == Metric::kInnerProduct && handle.element() != ElementType::kSparse &&
+		   aims_at_recall(search) && search.query.examples == nullptr;
+}
+
+bool needs_scan_of_pages(IndexSearch *search, const NearestNodes &nearest)
 {
 	constexpr BlockNumber kMostBlocksByDefault = 16384;
 	if (!may_have_unpopular_nodes(*search))
@@ -60,8 +60,10 @@ bool needs_scan_of_pages(IndexSearch *search, std::span<const FoundRow> rows)
 		});
 		return static_cast<uint32>(last - ends);
 	};
-	const NearestNodes nearest = nearest_nodes(rows);
-	return (points_away(nearest) || (have_one_way_edges(nearest, copy_ends) && is_far_query(search, nearest))) &&
+	bool &is_needed = search->has_unpopular_answer;
+	is_needed = is_needed || points_away(search, nearest) ||
+				(have_one_way_edges(nearest, copy_ends) && is_far_query(search, nearest));
+	return is_needed &&
 		   (search->aim.target.is_explicit || RelationGetNumberOfBlocks(search->reader.index) <= kMostBlocksByDefault);
 }
 
@@ -86,7 +88,9 @@ bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, std::sp
 	NearestNodes records = nearest;
 	for (Candidate &record : std::span(records.nodes, records.count))
 		record.id = graph.record_of(record.id);
-	return points_away(nearest) || (have_one_way_edges(records, copy_ends) && is_far_query(search, nearest));
+	search->has_unpopular_answer =
+		points_away(search, nearest) || (have_one_way_edges(records, copy_ends) && is_far_query(search, nearest));
+	return search->has_unpopular_answer;
 }
 
 } /* namespace vecext::hnsw */

@@ -10,8 +10,12 @@
 
 namespace vecext::hnsw {
 
-/* Both are false unless the search aims at a recall and can afford that scan. */
-bool needs_scan_of_pages(IndexSearch *search, std::span<const FoundRow> rows);
+/* Whether the index and the search are of a kind that the tests apply to. */
+bool may_have_unpopular_nodes(const IndexSearch &search);
+
+/* Both are false unless the search can afford that scan. A finding holds for the later walks of the query on pages,
+ * which may give no nodes. */
+bool needs_scan_of_pages(IndexSearch *search, const NearestNodes &nearest);
 bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, std::span<const packed::Measured> measured);
 
 } /* namespace vecext::hnsw */
