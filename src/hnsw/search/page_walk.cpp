@@ -88,12 +88,16 @@ const FoundRow *row_at_rank(std::span<const FoundRow> rows, size_t rank)
 }
 
 /* Infinite if there are too few rows. */
-float distance_at_rank(std::span<FoundRow> rows, size_t rank)
+float distance_at_rank(std::span<const FoundRow> rows, size_t rank)
 {
 	if (rank >= rows.size())
 		return kNoRange;
-	std::ranges::nth_element(rows, rows.begin() + static_cast<ptrdiff_t>(rank), {}, &FoundRow::distance);
-	return rows[rank].distance;
+	auto *distances = static_cast<float *>(palloc_extended(rows.size() * sizeof(float), MCXT_ALLOC_HUGE));
+	std::ranges::transform(rows, distances, &FoundRow::distance);
+	std::nth_element(distances, distances + rank, distances + rows.size());
+	const float distance = distances[rank];
+	pfree(distances);
+	return distance;
 }
 
 /* If the beam has ended in a tight group, this prepares the next search for it. */
@@ -225,7 +229,7 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 	const bool is_first = progress.beams++ == 0;
 	if (progress.wants.iteration == IterativeScan::kOff && may_have_unpopular_nodes(*search) &&
 		needs_scan_of_pages(search, is_first ? nearest_nodes(found()) : NearestNodes{}))
-		return sweep(search, distance_at_rank(found(), std::max(progress.wants.ef, progress.wants.trusted_rank)));
+		return sweep(search, distance_at_rank(rows, std::max(progress.wants.ef, progress.wants.trusted_rank)));
 	if (!is_first)
 		return;
 	WideEntries wide = {};

@@ -5,6 +5,8 @@
 
 #include "hnsw/search/unpopular_nodes.h"
 
+#include "hnsw/pages/options.h"
+
 namespace vecext::hnsw {
 
 namespace {
@@ -43,9 +45,10 @@ bool points_away(IndexSearch *search, const NearestNodes &nearest)
 
 bool may_have_unpopular_nodes(const IndexSearch &search)
 {
+	constexpr uint64 kFewNodes = 50; /* a usual walk meets them all, however large the file is */
 	const IndexHandle &handle = *search.reader.handle;
 	return handle.metric() == Metric::kInnerProduct && handle.element() != ElementType::kSparse &&
-		   aims_at_recall(search) && search.query.examples == nullptr;
+		   aims_at_recall(search) && search.query.examples == nullptr && search.meta.state.node_count > kFewNodes;
 }
 
 bool needs_scan_of_pages(IndexSearch *search, const NearestNodes &nearest)
