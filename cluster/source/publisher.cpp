@@ -46,12 +46,12 @@ FROM pg_control_checkpoint())sql";
 constexpr char kDescribePublication[] = R"sql(
 WITH tables AS MATERIALIZED (
 	SELECT c.oid, relnamespace, nspname, relname, relkind, relfilenode, reltoastrelid, relispartition, relreplident, relnatts, reltype, attnames, rowfilter,
-		format('%I.%I', nspname, relname) AS shown
+		n.xmin::text AS schema_revision, format('%I.%I', nspname, relname) AS shown
 	FROM pg_publication_tables JOIN pg_namespace n ON nspname = schemaname JOIN pg_class c ON (relnamespace, relname) = (n.oid, tablename)
 	WHERE pubname = {0}),
 described AS (
 	SELECT shown, jsonb_build_object('origin', t.oid, 'schema', nspname, 'name', relname, 'file', relfilenode, 'key', key,
-			'revision', (SELECT xmin::text FROM pg_type WHERE oid = reltype),
+			'revision', (SELECT xmin::text FROM pg_type WHERE oid = reltype), 'schema_revision', schema_revision,
 			'filter', rowfilter, 'columns', columns, 'width', relnatts, 'generated', generated, 'unkeyed', unkeyed,
 			'query', format('SELECT %s FROM %s%s WHERE %s', list, CASE relkind WHEN 'r' THEN 'ONLY ' END, shown, coalesce(rowfilter, 'true')),
 			'member', ARRAY(SELECT r.oid::text FROM pg_publication_rel r WHERE (prpubid, prrelid) = (p.oid, t.oid)

@@ -169,9 +169,12 @@ END $$;
 -- column's revision. VACUUM FULL and TRUNCATE change only the file, and SET NOT NULL only the revision.
 -- The stream has the names of its time. Of several new or altered columns, one may have had another's name between two polls.
 -- No poll has seen the labels that the type of a new column had at its first writes.
+-- A schema may have had another name too. That stops the stream, unless a table of the same name here has taken the rows.
 CREATE OR REPLACE FUNCTION qdrant_storage.has_migrated(old jsonb, new jsonb) RETURNS boolean
-LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
-	SELECT (old - '{columns,file,generated,may_have_gap,query,width}'::text[]) IS DISTINCT FROM (new - '{columns,file,generated,may_have_gap,query,width}'::text[])
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+	SELECT (SELECT old - apart IS DISTINCT FROM new - apart FROM CAST('{columns,file,generated,may_have_gap,query,schema_revision,width}' AS text[]) apart)
+		OR old -> 'schema_revision' <> new -> 'schema_revision'
+			AND (SELECT count(*) FROM pg_class WHERE relname = (new ->> 'name')::name AND relkind IN ('r', 'p') AND relpersistence <> 't') > 1
 		OR old -> 'file' <> new -> 'file' AND (new -> 'may_have_gap')::boolean
 		OR (SELECT bool_or(old -> 'file' <> new -> 'file' AND a -> 'revision' IS DISTINCT FROM b -> 'revision' OR CASE
 					WHEN a IS NULL THEN (b -> 'has_default')::boolean OR old -> 'generated' ? (b ->> 'number') OR b -> 'labels' NOT IN ('null', '{}')
@@ -192,7 +195,7 @@ DECLARE
 	t jsonb;
 BEGIN
 	SELECT min(format('%I.%I', coalesce(b, a) ->> 'schema', coalesce(b, a) ->> 'name')) FILTER (WHERE qdrant_storage.has_migrated(a, b)),
-		last IS NOT NULL AND bool_or(a - 'file' - 'may_have_gap' IS DISTINCT FROM b - 'file' - 'may_have_gap'),
+		last IS NOT NULL AND bool_or(a - 'file' - 'may_have_gap' - 'schema_revision' IS DISTINCT FROM b - 'file' - 'may_have_gap' - 'schema_revision'),
 		string_agg(format('%I.%I %s', b ->> 'schema', b ->> 'name', jsonb_path_query_array(b, '$.generated.*')), ', ')
 			FILTER (WHERE NOT coalesce(a -> 'generated', '{}') @> (b -> 'generated'))
 	INTO migrated, is_migrating, generated

@@ -12,7 +12,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg
-from managed import require_equal, swap_names
+from managed import require_equal, swap_names, swap_schemas
 from models import DIMENSIONS, embed, require_current
 from peers import wait_until
 from session import Session
@@ -29,7 +29,9 @@ START = f"""
     INSERT INTO parted SELECT n, n FROM generate_series(0, {ROWS - 1}) n;
     DROP SCHEMA IF EXISTS whole CASCADE; CREATE SCHEMA whole; GRANT USAGE ON SCHEMA whole TO reader;
     CREATE TABLE whole.narrow (id int PRIMARY KEY); CREATE TABLE whole.wide (id int PRIMARY KEY, body text);
-    ALTER PUBLICATION search SET (publish_via_partition_root = true); ALTER PUBLICATION search ADD TABLE parted"""
+    DROP SCHEMA IF EXISTS twin CASCADE; CREATE SCHEMA twin; GRANT USAGE ON SCHEMA twin TO reader;
+    CREATE TABLE twin.narrow (id int PRIMARY KEY);
+    ALTER PUBLICATION search SET (publish_via_partition_root = true); ALTER PUBLICATION search ADD TABLE parted, twin.narrow"""
 NUMBERS = "SELECT attname FROM pg_attribute WHERE attrelid = 'posts'::regclass AND attname ~ '^c[0-9]'"
 OTHERS = "SELECT relname FROM pg_class WHERE relname ~ '^t[0-9]+$' AND relkind = 'r'"
 NAMES = itertools.count(1)
@@ -101,6 +103,7 @@ def migration(app, draw):
         ["ALTER TYPE felt ADD ATTRIBUTE brief int; UPDATE posts SET felt = felt; ALTER TYPE felt DROP ATTRIBUTE brief"],
         ["TRUNCATE low"],
         [f"{swap_tables}; INSERT INTO narrow VALUES (-{new}); {swap_tables}"],
+        [f"{swap_schemas('whole', 'twin')}; INSERT INTO twin.narrow VALUES (-{new}); {swap_schemas('whole', 'twin')}"],
         [
             f"""CREATE UNIQUE INDEX u{new} ON low (tag); ALTER TABLE low REPLICA IDENTITY USING INDEX u{new};
             DELETE FROM low WHERE id = {new % 20}; ALTER TABLE low REPLICA IDENTITY DEFAULT"""

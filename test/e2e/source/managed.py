@@ -143,9 +143,12 @@ def problem_with(node, *parts):
     wait_until(has_it, f"a problem with {parts}")
 
 
-def swap_names(one, other):
-    renames = ((one, "swapped"), (other, one), ("swapped", other))
-    return "; ".join(f"ALTER TABLE posts RENAME {old} TO {new}" for old, new in renames)
+def swap_names(one, other, rename="ALTER TABLE posts RENAME {} TO {}"):
+    return "; ".join(rename.format(old, new) for old, new in ((one, "swapped"), (other, one), ("swapped", other)))
+
+
+def swap_schemas(one, other):
+    return swap_names(one, other, "ALTER SCHEMA {} RENAME TO {}")
 
 
 def resyncs(node):

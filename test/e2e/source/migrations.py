@@ -7,7 +7,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from managed import catch_up, problem_with, require_equal, resyncs, swap_names
+from managed import catch_up, problem_with, require_equal, resyncs, swap_names, swap_schemas
 from models import DIMENSIONS, embed, require_current
 from peers import REPO, wait_until
 from session import Session
@@ -136,6 +136,7 @@ def test_harmless_changes_need_no_resync(source, node, app):
         "VACUUM FULL posts",
         "ALTER TABLE posts ALTER body SET NOT NULL",
         "CREATE INDEX ON posts (views)",
+        "GRANT USAGE ON SCHEMA s TO PUBLIC",
         "TRUNCATE posts",
         "TRUNCATE s.staging; INSERT INTO s.staging VALUES (1)",
         "ALTER TABLE s.staging ADD note text",
@@ -199,9 +200,13 @@ def test_changes_of_tables_that_are_undone_between_polls_leave_no_wrong_rows(sou
         CREATE TABLE q PARTITION OF p DEFAULT; CREATE UNIQUE INDEX other_key ON q (n); INSERT INTO p VALUES (1, 1);
         CREATE TYPE one AS (a int); ALTER TABLE p ADD c one;
         ALTER PUBLICATION search SET (publish_via_partition_root = true); ALTER PUBLICATION search ADD TABLE twin, p""")
+    for schema in ("blue", "green"):
+        app(f"""DROP SCHEMA IF EXISTS {schema}; CREATE SCHEMA {schema}; GRANT USAGE ON SCHEMA {schema} TO reader;
+            CREATE TABLE {schema}.t (id int PRIMARY KEY); ALTER PUBLICATION search ADD TABLE {schema}.t""")
     swap = "ALTER TABLE posts RENAME TO s; ALTER TABLE twin RENAME TO posts; ALTER TABLE s RENAME TO twin"
     for statement in (
         f"{swap}; INSERT INTO posts VALUES (200); {swap}",
+        f"{swap_schemas('blue', 'green')}; INSERT INTO blue.t VALUES (1); {swap_schemas('blue', 'green')}",
         "ALTER TYPE one ADD ATTRIBUTE b int; UPDATE p SET c = (1, 2); ALTER TYPE one DROP ATTRIBUTE b",
         "ALTER TABLE q REPLICA IDENTITY USING INDEX other_key; DELETE FROM q; ALTER TABLE q REPLICA IDENTITY DEFAULT",
     ):
