@@ -54,6 +54,18 @@ SELECT keeps_recall('outliers', $$SELECT id, CASE WHEN id % 60 = 0 THEN noise(1)
 SELECT keeps_recall('queries unlike the rows', 'TABLE mixture',
 	$$SELECT '[400]' || subvector(v, 2, 127) FROM item WHERE id % 200 = 0$$, 'ip', 10, 0.97);
 
+-- The estimates for such queries are mostly error, and the best of them must not cut off pending rows.
+CREATE TABLE item AS SELECT id, v::vector(128) FROM mixture WHERE id <= 1500;
+CREATE INDEX ON item USING hnsw (v vector_ip_ops) WITH (exact = heap, pending_limit = 100000);
+INSERT INTO item SELECT id, v FROM mixture WHERE id BETWEEN 1501 AND 2000;
+SET hnsw.use_copy = off;
+SELECT cmp_ok(avg((SELECT count(*) FROM (
+	(SELECT id FROM item ORDER BY v <#> q LIMIT 10) INTERSECT
+	(SELECT id FROM item ORDER BY (v <#> q) + 0 * id LIMIT 10)) s)) / 10, '>=', 0.97, 'pending rows for queries unlike the rows')
+FROM (SELECT '[400]' || subvector(v, 2, 127) FROM mixture WHERE id % 300 = 0) s (q);
+RESET hnsw.use_copy;
+DROP TABLE item;
+
 CREATE TABLE chunk AS
 WITH topic AS (SELECT noise(1) AS v FROM generate_series(1, 12)),
 	document AS (SELECT row_number() OVER () AS d, v + noise(0.6) AS v FROM (SELECT v, generate_series(1, 12) FROM topic) t)

@@ -313,23 +313,27 @@ void expand_best_coded(Graph &graph, const SearchQuery &query, FilteredLayerSear
 		follow(graph, query, search, search.met[i]);
 }
 
+/* Reads and scores one node, also if its code is blurred. False if it is gone. */
+template <class Graph> bool score_alone(Graph &graph, const SearchQuery &query, SearchCounters &counters, MetNode *node)
+{
+	counters.nodes_visited++;
+	if (!read_score(graph, query, node))
+		return false;
+	if (query.estimator.is_blurred(node->distance))
+		measure_apart(graph, query, node->header, counters, &node->distance);
+	return true;
+}
+
 template <class Graph, class Accept>
 void score_filtered_plain(Graph &graph, const SearchQuery &query, FilteredLayerSearch &search, uint32_t id,
 						  uint8_t astray, Accept &accept)
 {
-	NodeHeader header;
-	float distance = 0;
-	search.counters.nodes_visited++;
-	if (!visit_scored(graph, id, [&](const NodeHeader &node, const void *value) {
-			header = node;
-			distance = query.score({value, node.norm});
-		}))
+	MetNode node = {.header = {}, .id = id, .distance = 0, .astray = astray};
+	if (!score_alone(graph, query, search.counters, &node))
 		return;
-	if (query.estimator.is_blurred(distance))
-		measure_apart(graph, query, header, search.counters, &distance);
-	const bool matches = judge(query, search, id, header, distance, accept);
-	if (search.follows(matches, astray, distance) && distance <= search.threshold())
-		search.candidates.push({distance, id, steps_astray(matches, astray)});
+	const bool matches = judge(query, search, id, node.header, node.distance, accept);
+	if (search.follows(matches, astray, node.distance) && node.distance <= search.threshold())
+		search.candidates.push({node.distance, id, steps_astray(matches, astray)});
 }
 
 template <class Graph, class Accept>
@@ -387,12 +391,8 @@ void judge_unmet(Graph &graph, const SearchQuery &query, FilteredLayerSearch &se
 							   : search.visited.contains(id))
 		return;
 	MetNode node = {.header = {}, .id = id, .distance = 0, .astray = 0};
-	search.counters.nodes_visited++;
-	if (!detail::read_score(graph, query, &node))
-		return;
-	if (query.estimator.is_blurred(node.distance))
-		detail::measure_apart(graph, query, node.header, search.counters, &node.distance);
-	detail::judge(query, search, id, node.header, node.distance, accept);
+	if (detail::score_alone(graph, query, search.counters, &node))
+		detail::judge(query, search, id, node.header, node.distance, accept);
 }
 
 /* Searches until done (true) or told to stop by proceed() (false). */

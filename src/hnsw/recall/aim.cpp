@@ -17,6 +17,11 @@ namespace {
 
 constexpr uint32 kUsualRank = kMeasuredRanks[1];
 
+uint32 rank_of_limit(uint32 k)
+{
+	return k > 0 ? k : kUsualRank;
+}
+
 /* On hard data, the ef for one recall rises as the root of the rows. */
 float growth_since(Relation index, const MetaPage &meta, const MeasuredCurve &measured)
 {
@@ -93,12 +98,24 @@ EffortByRank effort_for_target(Relation index, const MetaPage &meta, CurveKind k
 	return effort;
 }
 
+uint32 follow_curve(Relation index, const MetaPage &meta, CurveKind kind, uint32 k, RecallAim *aim)
+{
+	aim->effort = effort_for_target(index, meta, kind, aim->target);
+	const bool lacks_curve =
+		aim->target.recall > 0 && !aim->target.is_explicit && curve_in_use(index, meta, kind) == nullptr;
+	const float wanted =
+		lacks_curve ? default_ef_without_curve(estimated_nodes(index, meta)) : aim->effort.for_limit(rank_of_limit(k));
+	const auto ef = static_cast<uint32>(std::min<float>(std::ceil(wanted), kMostProbed));
+	aim->least_ef = std::max(aim->least_ef, ef);
+	aim->wants.ef = std::max(aim->wants.ef, ef);
+	return ef;
+}
+
 RecallAim aim_of_search(Relation index, const MetaPage &meta, CurveKind kind, uint32 k, bool is_filtered)
 {
-	const uint32 rank = k > 0 ? k : kUsualRank;
 	RecallAim aim = {recall_target(index), scan_wants(index), static_cast<uint32>(hnsw_ef_search), {}};
 	ScanWants &wants = aim.wants;
-	const uint32 deepest = is_filtered ? kMeasuredRanks[kMeasuredRankCount - 1] : rank;
+	const uint32 deepest = is_filtered ? kMeasuredRanks[kMeasuredRankCount - 1] : rank_of_limit(k);
 	if (aim.target.is_explicit && needs_exact_search(index, meta, kind, aim.target.recall, deepest))
 		wants = {wants.ef, IterativeScan::kOff, true};
 	if (wants.everything)
@@ -107,14 +124,7 @@ RecallAim aim_of_search(Relation index, const MetaPage &meta, CurveKind kind, ui
 	if (aim.target.is_explicit && aim.target.recall <= kDefaultRecall && !is_ef_search_set() && k > 0 && !is_filtered &&
 		!is_ivfflat(index))
 		aim.least_ef = wants.ef = kUsualRank;
-	aim.effort = effort_for_target(index, meta, kind, aim.target);
-	const bool lacks_curve =
-		aim.target.recall > 0 && !aim.target.is_explicit && curve_in_use(index, meta, kind) == nullptr;
-	const float wanted =
-		lacks_curve ? default_ef_without_curve(estimated_nodes(index, meta)) : aim.effort.for_limit(rank);
-	const auto ef = static_cast<uint32>(std::min<float>(std::ceil(wanted), kMostProbed));
-	aim.least_ef = std::max(aim.least_ef, ef);
-	wants.ef = std::max(wants.ef, ef);
+	follow_curve(index, meta, kind, k, &aim);
 	return aim;
 }
 

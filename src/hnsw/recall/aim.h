@@ -22,7 +22,10 @@ struct RecallAim {
 /* For a search of k rows; 0 means a plain index scan, which does not know its LIMIT. */
 RecallAim aim_of_search(Relation index, const MetaPage &meta, CurveKind kind, uint32 k, bool is_filtered);
 
-/* Only the last part of that. */
+/* Raises an aim to what the curve of that kind asks for, and returns that ef. */
+uint32 follow_curve(Relation index, const MetaPage &meta, CurveKind kind, uint32 k, RecallAim *aim);
+
+/* The ef that the target needs at each rank. */
 EffortByRank effort_for_target(Relation index, const MetaPage &meta, CurveKind kind, RecallTarget target);
 
 /* The ef for queries that no curve describes: about what a million rows of hard data need. `recall` is below 1. */

@@ -282,13 +282,8 @@ void CopyWalk::note_waiting_twins()
 /* A distance that `rank` nodes do not exceed. */
 float CopyWalk::bound_at_rank(uint32 rank)
 {
-	const std::span<const packed::Measured> all = walk_.measured();
-	auto *bounds = static_cast<float *>(palloc_extended(all.size() * sizeof(float), MCXT_ALLOC_HUGE));
-	std::ranges::transform(all, bounds, [](const packed::Measured &node) { return node.bounds.most; });
-	std::nth_element(bounds, bounds + rank - 1, bounds + all.size());
-	const float bound = bounds[rank - 1];
-	pfree(bounds);
-	return bound;
+	return distance_at_rank(
+		walk_.measured(), [](const packed::Measured &node) { return node.bounds.most; }, rank - 1);
 }
 
 /* How far the rows lie whose distances the statement will take from the table anyway. A walk goes to a least rank,

@@ -92,14 +92,9 @@ namespace {
 /* The dead nodes up to the distance that has `rank` of the rows and of `others` before it. */
 uint64 count_dead(const FoundRows &found, std::span<const float> others, uint64 rank)
 {
-	const uint64 count = found.rows.size() + others.size();
-	if (found.dead.empty() || count <= rank)
-		return found.dead.size();
-	auto *all = static_cast<float *>(palloc_extended(count * sizeof(float), MCXT_ALLOC_HUGE));
-	std::ranges::transform(found.rows, std::ranges::copy(others, all).out, &FoundRow::distance);
-	std::nth_element(all, all + rank, all + count);
-	const float last = all[rank];
-	pfree(all);
+	if (found.dead.empty())
+		return 0;
+	const float last = distance_at_rank(found.rows, &FoundRow::distance, rank, others);
 	return std::ranges::count_if(found.dead, [last](float distance) { return distance <= last; });
 }
 

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cmath>
 
 #include "hnsw/pages/pending.h"
 #include "hnsw/search/scan_progress.h"
@@ -21,6 +22,9 @@ struct FoundRow {
 	uint32 entry;             /* on that page, among the node's rows, or in FoundRows::measured */
 	float norm;               /* of the value */
 	float rounding_error;     /* of a pending row's value */
+
+	/* A distance that it hardly exceeds. Other rows must not be cut off by the best estimates, which have erred most. */
+	float likely_most() const { return std::isfinite(bound) ? distance + (distance - bound) : distance; }
 };
 
 struct FoundRows {
@@ -43,6 +47,21 @@ struct FoundRows {
 inline bool contains_key(const ArenaVector<uint64> &sorted_keys, uint64 key)
 {
 	return std::binary_search(sorted_keys.begin(), sorted_keys.end(), key);
+}
+
+/* Among the distances of the items and `others`, the one that has `rank` before it. Infinite if there are too few. */
+template <class Items, class DistanceOf>
+float distance_at_rank(const Items &items, DistanceOf distance_of, size_t rank, std::span<const float> others = {})
+{
+	const size_t count = items.size() + others.size();
+	if (rank >= count)
+		return kNoRange;
+	auto *all = static_cast<float *>(palloc_extended(count * sizeof(float), MCXT_ALLOC_HUGE));
+	std::ranges::transform(items, std::ranges::copy(others, all).out, distance_of);
+	std::nth_element(all, all + rank, all + count);
+	const float distance = all[rank];
+	pfree(all);
+	return distance;
 }
 
 /* Adds the pending rows read before, but those that are `known`. `rivals` are distances in the graph

@@ -197,7 +197,7 @@ private:
 				rivals.push_back(node.bounds.most);
 		else
 			for (const FoundRow &row : found_.rows)
-				rivals.push_back(row.distance);
+				rivals.push_back(row.likely_most());
 		return rivals;
 	}
 

@@ -207,15 +207,9 @@ void raise_effort(IndexSearch *search, uint32 ef)
 
 void aim_at_pages(IndexSearch *search)
 {
-	if (!aims_at_recall(*search) || std::exchange(search->curve, kPagesCurve) == kPagesCurve)
-		return;
-	RecallAim &aim = search->aim;
-	const uint32 k = search->progress.wants.k;
-	aim.effort = effort_for_target(search->reader.index, search->meta, kPagesCurve, aim.target);
-	const float wanted = aim.effort.for_limit(k > 0 ? k : kLeastRank);
-	const auto ef = static_cast<uint32>(std::min<float>(std::ceil(wanted), kMostProbed));
-	aim.wants.ef = std::max(aim.wants.ef, ef);
-	raise_effort(search, ef);
+	if (aims_at_recall(*search) && std::exchange(search->curve, kPagesCurve) != kPagesCurve)
+		raise_effort(search, follow_curve(search->reader.index, search->meta, kPagesCurve, search->progress.wants.k,
+										  &search->aim));
 }
 
 void leave_copy(IndexSearch *search)

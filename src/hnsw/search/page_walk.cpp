@@ -72,32 +72,10 @@ uint32 nearest_node_beyond(std::span<const FoundRow> rows, float distance)
 /* Rows with equal distances share a rank. Returns the last row if there are fewer ranks. */
 const FoundRow *row_at_rank(std::span<const FoundRow> rows, size_t rank)
 {
-	const FoundRow *best[kLeastRank + 1] = {rows.data()};
-	size_t count = 1;
-	for (const FoundRow &row : rows) {
-		if (count == rank && row.distance >= best[count - 1]->distance)
-			continue;
-		const FoundRow **place = std::ranges::lower_bound(best, best + count, row.distance, {}, &FoundRow::distance);
-		if (place != best + count && (*place)->distance == row.distance)
-			continue;
-		std::copy_backward(place, best + count, best + count + 1);
-		*place = &row;
-		count = std::min(count + 1, rank);
-	}
-	return best[count - 1];
-}
-
-/* Infinite if there are too few rows. */
-float distance_at_rank(std::span<const FoundRow> rows, size_t rank)
-{
-	if (rank >= rows.size())
-		return kNoRange;
-	auto *distances = static_cast<float *>(palloc_extended(rows.size() * sizeof(float), MCXT_ALLOC_HUGE));
-	std::ranges::transform(rows, distances, &FoundRow::distance);
-	std::nth_element(distances, distances + rank, distances + rows.size());
-	const float distance = distances[rank];
-	pfree(distances);
-	return distance;
+	NearestNodes nearest;
+	for (uint32 place = 0; place < rows.size(); place++)
+		nearest.offer(rows[place].distance, place);
+	return &rows[nearest.nodes[std::min<size_t>(rank, nearest.count) - 1].id];
 }
 
 /* If the beam has ended in a tight group, this prepares the next search for it. */
@@ -229,7 +207,8 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 	const bool is_first = progress.beams++ == 0;
 	if (progress.wants.iteration == IterativeScan::kOff && may_have_unpopular_nodes(*search) &&
 		needs_scan_of_pages(search, is_first ? nearest_nodes(found()) : NearestNodes{}))
-		return sweep(search, distance_at_rank(rows, std::max(progress.wants.ef, progress.wants.trusted_rank)));
+		return sweep(search, distance_at_rank(rows, &FoundRow::likely_most,
+											  std::max(progress.wants.ef, progress.wants.trusted_rank)));
 	if (!is_first)
 		return;
 	WideEntries wide = {};
