@@ -46,6 +46,12 @@ for copy in on off; do
 		at_least "$(recall "$settings; SET vecext.filter_strategy = lazy" 10 "id % 3 < 1" 80)" "$least" "  with a filter"
 	done
 done
+at_least "$(sql "$pages; SET enable_seqscan = off; SET hnsw.target_recall = 0.99; BEGIN;
+	DELETE FROM item WHERE id IN (SELECT unnest(best[:100]) FROM ask WHERE n <= 40);
+	SELECT round(avg((id = ANY (truth))::int), 3)
+	FROM (SELECT q, ARRAY(SELECT id FROM unnest(best) WITH ORDINALITY b (id, place) JOIN item USING (id) ORDER BY place LIMIT 10)
+		FROM ask WHERE n <= 40 OFFSET 0) a (q, truth), LATERAL (SELECT id FROM item ORDER BY v <-> q LIMIT 10) s;
+	ROLLBACK")" 0.985 "a high target holds behind deleted rows"
 at_most "$(recall "$pages; SET hnsw.target_recall = 0.6" 10)" 0.75 "a low target saves effort"
 at_least "$(recall "$pages; SET vecext.enable_filtered_scan = off" 10)" 0.935 "a plain index scan has the default too"
 like "$(search "")" "Expected Recall: 0\.9[5-7]" "EXPLAIN shows the expected recall"

@@ -43,15 +43,32 @@ float narrow_deviations(const IndexSearch &search, const ScanRequest &wants)
 	return std::clamp(kLeast + kPerDoubling * std::log2(ef_per_row / kEfPerRow), kLeast, kNodeCodeDeviations);
 }
 
+/* The ef that a beam on pages needs to be trusted up to a rank. 0 up to the default target, which has room to spare. */
+uint64 ef_for_trust(const RecallAim &aim, uint64 rank)
+{
+	if (aim.target.recall <= kDefaultRecall)
+		return 0;
+	return static_cast<uint64>(std::min<float>(aim.effort.for_limit(static_cast<double>(rank)), kMostEf));
+}
+
+/* A beam is twice as wide as k, so a few dead rows need no second one. */
+uint32 first_trusted_rank(const RecallAim &aim, const ScanRequest &request)
+{
+	const uint32 least = request.k + request.k / 2;
+	uint32 rank = request.ef;
+	while (request.k > 0 && rank > least && ef_for_trust(aim, rank) > request.ef)
+		rank -= 1 + rank / 8;
+	return std::max(rank, least);
+}
+
 class GraphScan final : public candidates::CandidateSource {
 public:
 	GraphScan(IndexSearch *search, const ScanRequest &request)
 		: search_(search), wants_(search->progress.wants), found_(search->found)
 	{
 		search->progress = {.wants = request, .least_ef = search->aim.least_ef, .looked = request.ef};
-		/* A beam is twice as wide as k, so a few dead rows need no second one. */
 		if (request.filter == ScanFilter::kNone)
-			wants_.trusted_rank = std::max(request.ef, request.k + request.k / 2);
+			wants_.trusted_rank = first_trusted_rank(search->aim, request);
 		best_pending_ = std::max(wants_.ef, wants_.trusted_rank);
 		/* An iterative scan's memory is counted in its context. */
 		if (request.iteration == IterativeScan::kOff)
@@ -273,9 +290,9 @@ private:
 		const uint64 dead = dead_before_row(found_, rows) * 3 / 2; /* the last beam has not met all */
 		const uint64 rank = std::max<uint64>(rows + dead, wants_.trusted_rank * 3 / 2);
 		/* A beam has two places for each unit of ef, and a dead node needs only one. */
-		const uint64 ef = std::max({rows, rows * demand.look_ahead / 2,
-									static_cast<uint64>(search_->aim.effort.for_limit(demand.consumed + missing))}) +
-						  (rank - rows) / 2;
+		const auto for_target = static_cast<uint64>(search_->aim.effort.for_limit(demand.consumed + missing));
+		const uint64 ef = std::max(std::max({rows, rows * demand.look_ahead / 2, for_target}) + (rank - rows) / 2,
+								   ef_for_trust(search_->aim, rank));
 		if (ef > kMostEf || current_meta().state.centre_version != search_->reader.handle->centre_version)
 			return Stop::kIncomplete;
 		wants_.trusted_rank = rank;
