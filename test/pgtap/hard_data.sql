@@ -155,6 +155,11 @@ SELECT keeps_recall(format('queries %s the rows, %s', direction, name), 'TABLE p
 FROM (VALUES ('against', 1, 'built', 'm = 16', false), ('against', 1, 'inserted', 'm = 16', true), ('against', 1, 'plain', 'layout = plain', false),
 	('across', 0, 'inline', 'layout = inline', false), ('across', 0, 'exact = heap', 'exact = heap', false)) t (direction, shift, name, options, by_inserts);
 
+-- The answers are outliers without that direction. Their products are positive, and they lead to each other.
+SELECT keeps_recall('queries against the rows, among outliers',
+	$$SELECT id, CASE WHEN id % 60 = 0 THEN noise(2) ELSE v + array_fill(1.2, '{128}')::vector END FROM mixture$$,
+	$$SELECT v - array_fill(1.2, '{128}')::vector FROM mixture WHERE id % 200 = 1$$, 'ip', 10, 0.97);
+
 CREATE TABLE item AS SELECT id, v::vector(128) FROM positive;
 CREATE INDEX item_v ON item USING hnsw (v vector_ip_ops);
 DO $$BEGIN PERFORM hnsw_prewarm('item_v'); END$$;
@@ -188,6 +193,13 @@ INSERT INTO item SELECT id, l2_normalize(v) FROM positive;
 REINDEX INDEX item_v;
 DO $$BEGIN PERFORM hnsw_prewarm('item_v'); END$$;
 SELECT cmp_ok(max(codes_scored(q)), '<', 3000::bigint, 'rows of one length need no scan') FROM ask;
+
+TRUNCATE item;
+INSERT INTO item SELECT id, v + array_fill(0.4, '{128}')::vector FROM mixture WHERE id <= 3000;
+REINDEX INDEX item_v;
+DO $$BEGIN PERFORM hnsw_prewarm('item_v'); END$$;
+SELECT cmp_ok(max(codes_scored(v - array_fill(0.8, '{128}')::vector)), '<', 3000::bigint, 'nor does a query against the centre that has near rows')
+FROM item WHERE id % 100 = 0;
 DROP TABLE item, ask;
 
 -- Without the longest rows, the next ones must lead to each other by their products.

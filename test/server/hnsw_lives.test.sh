@@ -38,6 +38,9 @@ if in_long_run "fresh lives, with large tables, real embeddings and targets of r
 	# In 10904018, zero vectors crowd the plan of a bulk merge. In 10904008 and 130008, many rows share an isolated vector.
 	# In 10905031, a low target meets blind codes. In 130154, zero vectors answer the queries against the rows.
 	seeds+=" 10904018 10904008 130008 10905031 130154"
+	# In 130153, outliers answer the queries against the rows. In 2701037, a high target meets many dead rows.
+	# In 2701076, pending rows compete with estimates that are mostly error.
+	seeds+=" 130153 2701037 2701076"
 	require_embeddings
 fi
 read -ra lives <<<"${LIVES:-$seeds}"

@@ -14,26 +14,6 @@ namespace vecext::hnsw {
 
 namespace {
 
-/* Calls `use` with the value of a node, unless the node is gone. If only the table has it, the code stands in. */
-template <class Use> void visit_value(IndexSearch *search, uint32 node, Use use)
-{
-	PageGraph &graph = search->reader.graph;
-	const IndexFormat &format = graph.handle().format;
-	void *decoded = format.exact_in_heap() ? palloc(graph.handle().value_bytes(nullptr)) : nullptr;
-	NodeHeader header = {};
-	const bool is_present = graph.visit(node, [&](ConstNodeRecord record) {
-		header = record.header();
-		if (decoded != nullptr)
-			use(Value{decoded, search->query.coder.decode(record.value(), decoded)});
-		else if (!format.values_apart())
-			use(Value{record.value(), header.norm});
-	});
-	if (is_present && format.values_apart())
-		graph.visit_value(header, [&](const void *value) { use(Value{value, header.norm}); });
-	if (decoded != nullptr)
-		pfree(decoded);
-}
-
 bool goes_by_angles(const GraphDistance &distance)
 {
 	return distance.metric() == Metric::kCosine || distance.metric() == Metric::kInnerProduct;
@@ -131,20 +111,6 @@ bool is_far_query(IndexSearch *search, const NearestNodes &nearest)
 		without += short_edges == 0 ? 1 : 0;
 	}
 	return false;
-}
-
-bool have_one_length(IndexSearch *search, const NearestNodes &nearest)
-{
-	constexpr float kRounding = 0.005F;
-	const GraphDistance distance = search->reader.handle->distance();
-	float least = kNoRange, most = 0;
-	for (const Candidate &node : std::span(nearest.nodes, nearest.count))
-		visit_value(search, node.id, [&](const Value &value) {
-			const float squared = -distance(value, value);
-			least = std::min(least, squared);
-			most = std::max(most, squared);
-		});
-	return most - least <= kRounding * most;
 }
 
 bool far_query_needs_more(const IndexSearch &search)

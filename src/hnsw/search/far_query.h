@@ -30,11 +30,28 @@ struct NearestNodes {
 
 NearestNodes nearest_nodes(std::span<const FoundRow> rows);
 
+/* Calls `use` with the value of a node, unless the node is gone. If only the table has it, the code stands in. */
+template <class Use> void visit_value(IndexSearch *search, uint32 node, Use use)
+{
+	PageGraph &graph = search->reader.graph;
+	const IndexFormat &format = graph.handle().format;
+	void *decoded = format.exact_in_heap() ? palloc(graph.handle().value_bytes(nullptr)) : nullptr;
+	NodeHeader header = {};
+	const bool is_present = graph.visit(node, [&](ConstNodeRecord record) {
+		header = record.header();
+		if (decoded != nullptr)
+			use(Value{decoded, search->query.coder.decode(record.value(), decoded)});
+		else if (!format.values_apart())
+			use(Value{record.value(), header.norm});
+	});
+	if (is_present && format.values_apart())
+		graph.visit_value(header, [&](const void *value) { use(Value{value, header.norm}); });
+	if (decoded != nullptr)
+		pfree(decoded);
+}
+
 /* Call it after a first walk. False unless the search aims at a recall. It reads a few nodes with their values. */
 bool is_far_query(IndexSearch *search, const NearestNodes &nearest);
-
-/* By inner product: whether their values are about equally long. Decoded codes seldom are. */
-bool have_one_length(IndexSearch *search, const NearestNodes &nearest);
 
 /* Whether a far query needs so much more effort than the search has that a second walk repays it. */
 bool far_query_needs_more(const IndexSearch &search);

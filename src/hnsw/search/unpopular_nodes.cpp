@@ -2,6 +2,7 @@
  * unpopular_nodes.cpp: see unpopular_nodes.h.
  */
 #include <algorithm>
+#include <cmath>
 
 #include "hnsw/search/unpopular_nodes.h"
 
@@ -34,11 +35,45 @@ template <class CopyEnds> bool have_one_way_edges(const NearestNodes &nearest, C
 	return evidence < 0;
 }
 
-/* Then a shorter row would be better, and nothing near the walk tells whether there is one. */
+/* Whether their values are about equally long. Decoded codes seldom are. */
+bool have_one_length(IndexSearch *search, const NearestNodes &nearest)
+{
+	constexpr float kRounding = 0.005F;
+	const GraphDistance distance = search->reader.handle->distance();
+	float least = kNoRange, most = 0;
+	for (const Candidate &node : std::span(nearest.nodes, nearest.count))
+		visit_value(search, node.id, [&](const Value &value) {
+			const float squared = -distance(value, value);
+			least = std::min(least, squared);
+			most = std::max(most, squared);
+		});
+	return most - least <= kRounding * most;
+}
+
+/* The query's product with the centre, which is its mean product with the rows. It is 0 unless the query clearly points
+ * against the centre, because that may stem from other rows. */
+float negative_mean_product(const IndexSearch &search)
+{
+	constexpr float kMostCosine = -0.3F;
+	const IndexHandle &handle = *search.reader.handle;
+	if (!handle.has_space())
+		return 0;
+	const uint32 dims = handle.format.dims;
+	auto *wide = static_cast<float *>(palloc(dims * sizeof(float)));
+	const float *query = widened(handle.format, search.query.core.value.data, wide);
+	const CosineTerms terms = kernels().cosine_f32(query, handle.space.centre, dims);
+	pfree(wide);
+	return terms.dot < kMostCosine * std::sqrt(terms.norm_a) * std::sqrt(terms.norm_b) ? terms.dot : 0;
+}
+
+/* Whether the best products are negative, or much nearer to zero than the mean one. Then any short row beats nearly all
+ * others, and nothing near the walk tells whether there is one. */
 bool points_away(IndexSearch *search, const NearestNodes &nearest)
 {
-	return nearest.count > 0 && nearest.nodes[nearest.count - 1].distance > 0 &&
-		   !options_of(search->reader.index).normalized && !have_one_length(search, nearest);
+	if (nearest.count == 0 || options_of(search->reader.index).normalized)
+		return false;
+	const float last_product = -nearest.nodes[nearest.count - 1].distance;
+	return last_product < -negative_mean_product(*search) / 2 && !have_one_length(search, nearest);
 }
 
 } /* namespace */
