@@ -73,6 +73,7 @@ struct Vacuum {
 	IdSet deleted;       /* of all levels */
 	IdSet without_nodes; /* blocks that the later passes need not read */
 	uint64 deleted_nodes, deleted_uppers, live_nodes;
+	uint64 edges, lost_edges; /* of the live records that pass 2 has examined */
 	uint32 best_entry, best_level;
 	uint32 highest, highest_level; /* a live node that rises above all others */
 	uint64 left_pending;           /* rows after the last merge beside the repair */
@@ -360,7 +361,9 @@ bool examine_record(Vacuum &vacuum, const ConstNodeRecord &record, uint32 id, Da
 			continue;
 		if (vacuum.deleted.contains(to))
 			damaged->lost[damaged->lost_count++] = to;
+		vacuum.edges += damaged->deleted ? 0 : 1;
 	}
+	vacuum.lost_edges += damaged->deleted ? 0 : damaged->lost_count;
 	return damaged->lost_count > 0;
 }
 
@@ -413,6 +416,13 @@ void repair_page(Vacuum &vacuum, BlockNumber block, Damaged *damaged)
 		merge_meanwhile(vacuum);
 }
 
+/* For the curves of recall. A few popular nodes can answer most queries, so nodes also count by the edges to them. */
+uint64 weight_of_deleted(const Vacuum &vacuum)
+{
+	const double lost_share = static_cast<double>(vacuum.lost_edges) / static_cast<double>(Max(vacuum.edges, 1));
+	return Max(vacuum.deleted_nodes, static_cast<uint64>(lost_share * static_cast<double>(vacuum.live_nodes)));
+}
+
 void move_entry_point(Vacuum &vacuum)
 {
 	change_meta(vacuum.index, false, [&](MetaPage &meta) {
@@ -424,7 +434,7 @@ void move_entry_point(Vacuum &vacuum)
 		}
 		state.node_count = vacuum.live_nodes;
 		state.deleted_count = vacuum.deleted_nodes;
-		meta.recall.removed_nodes += vacuum.deleted_nodes;
+		meta.recall.removed_nodes += weight_of_deleted(vacuum);
 	});
 }
 

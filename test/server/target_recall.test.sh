@@ -176,6 +176,10 @@ for change in "INSERT INTO calm SELECT NULL FROM generate_series(1, 6000); ANALY
 done
 quiet "INSERT INTO calm VALUES (NULL); INSERT INTO calm $(grid 3001 4600)"
 is "$(stats "" stale calm_v)" t "direct inserts count as growth, without ANALYZE"
+quiet "CREATE TABLE hub AS SELECT id, (v + array_fill(CASE WHEN id <= 100 THEN 0.6 ELSE 0.3 END, '{120}')::vector)::vector(120) AS v
+	FROM item WHERE id <= 2000; CREATE INDEX hub_v ON hub USING hnsw (v vector_ip_ops); SELECT hnsw_measure('hub_v')"
+stale_without() { quiet "DELETE FROM hub WHERE $1" && sql "VACUUM (INDEX_CLEANUP ON) hub" && stats "" stale hub_v; }
+is "$(stale_without "id > 1900") $(stale_without "id <= 100")" "f t" "a few removed rows count only if they are popular"
 exec 8> >(psql -XAtq >/dev/null)
 echo "BEGIN; INSERT INTO calm $(grid 4601 9000); SELECT pg_advisory_lock(7);" >&8
 locks() { sql "SELECT count(*) FROM pg_locks WHERE $1"; }
