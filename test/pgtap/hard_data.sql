@@ -156,9 +156,10 @@ FROM (VALUES ('against', 1, 'built', 'm = 16', false), ('against', 1, 'inserted'
 	('across', 0, 'inline', 'layout = inline', false), ('across', 0, 'exact = heap', 'exact = heap', false)) t (direction, shift, name, options, by_inserts);
 
 -- The answers are outliers without that direction. Their products are positive, and they lead to each other.
-SELECT keeps_recall('queries against the rows, among outliers',
+SELECT keeps_recall('queries against the rows, among outliers, ' || options,
 	$$SELECT id, CASE WHEN id % 60 = 0 THEN noise(2) ELSE v + array_fill(1.2, '{128}')::vector END FROM mixture$$,
-	$$SELECT v - array_fill(1.2, '{128}')::vector FROM mixture WHERE id % 200 = 1$$, 'ip', 10, 0.97);
+	$$SELECT v - array_fill(1.2, '{128}')::vector FROM mixture WHERE id % 200 = 1$$, 'ip', 10, 0.97, options)
+FROM unnest('{m = 16, layout = plain}'::text[]) options;
 
 CREATE TABLE item AS SELECT id, v::vector(128) FROM positive;
 CREATE INDEX item_v ON item USING hnsw (v vector_ip_ops);

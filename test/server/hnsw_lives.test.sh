@@ -40,7 +40,8 @@ if in_long_run "fresh lives, with large tables, real embeddings and targets of r
 	seeds+=" 10904018 10904008 130008 10905031 130154"
 	# In 130153, outliers answer the queries against the rows. In 2701037, a high target meets many dead rows.
 	# In 2701076, pending rows compete with estimates that are mostly error.
-	seeds+=" 130153 2701037 2701076"
+	# In 131027, VACUUM removes the popular nodes. 131032 is like 130153, without a centre.
+	seeds+=" 130153 2701037 2701076 131027 131032"
 	require_embeddings
 fi
 read -ra lives <<<"${LIVES:-$seeds}"

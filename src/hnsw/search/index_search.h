@@ -87,6 +87,9 @@ void leave_copy(IndexSearch *search);
 /* After prepare_source(): fills NodeSample::drawn. The same statement always draws the same nodes. */
 void draw_matches(IndexSearch *search);
 
+/* After a walk on pages: by a few random nodes, which are the same for each query. */
+bool are_most_nodes_beyond(IndexSearch *search, float distance);
+
 /* Reads the chain of pending rows. */
 PendingScan *read_pending(IndexSearch *search, const IndexState &state, PendingEffort effort, uint32 best,
 						  bool is_filtered = false);

@@ -126,6 +126,13 @@ void draw_matches(IndexSearch *search)
 	}
 }
 
+bool are_most_nodes_beyond(IndexSearch *search, float distance)
+{
+	RangeSample sample = begin_sample(search, distance);
+	measure_nodes(&sample, kLeastNodes);
+	return 2 * sample.within < sample.nodes;
+}
+
 double sample_index(Oid index_id, bool by_cosine, const Const *query, double distance, candidates::RowFilter *filter)
 {
 	Relation index = index_open(index_id, NoLock); /* the planner holds a lock */

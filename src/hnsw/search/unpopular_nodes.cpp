@@ -50,30 +50,30 @@ bool have_one_length(IndexSearch *search, const NearestNodes &nearest)
 	return most - least <= kRounding * most;
 }
 
-/* The query's product with the centre, which is its mean product with the rows. It is 0 unless the query clearly points
- * against the centre, because that may stem from other rows. */
-float negative_mean_product(const IndexSearch &search)
+/* Whether the query's product with a usual row is less than -distance. The centre stands for that row at no cost. It
+ * may stem from other rows, so it counts only if the query clearly points against it. */
+bool are_usual_rows_beyond(IndexSearch *search, float distance)
 {
 	constexpr float kMostCosine = -0.3F;
-	const IndexHandle &handle = *search.reader.handle;
+	const IndexHandle &handle = *search->reader.handle;
 	if (!handle.has_space())
-		return 0;
+		return are_most_nodes_beyond(search, distance);
 	const uint32 dims = handle.format.dims;
 	auto *wide = static_cast<float *>(palloc(dims * sizeof(float)));
-	const float *query = widened(handle.format, search.query.core.value.data, wide);
+	const float *query = widened(handle.format, search->query.core.value.data, wide);
 	const CosineTerms terms = kernels().cosine_f32(query, handle.space.centre, dims);
 	pfree(wide);
-	return terms.dot < kMostCosine * std::sqrt(terms.norm_a) * std::sqrt(terms.norm_b) ? terms.dot : 0;
+	return -terms.dot > std::max(distance, -kMostCosine * std::sqrt(terms.norm_a) * std::sqrt(terms.norm_b));
 }
 
-/* Whether the best products are negative, or much nearer to zero than the mean one. Then any short row beats nearly all
+/* Whether the best products are negative, or much nearer to zero than a usual one. Then any short row beats nearly all
  * others, and nothing near the walk tells whether there is one. */
 bool points_away(IndexSearch *search, const NearestNodes &nearest)
 {
 	if (nearest.count == 0 || options_of(search->reader.index).normalized)
 		return false;
 	const float last_product = -nearest.nodes[nearest.count - 1].distance;
-	return last_product < -negative_mean_product(*search) / 2 && !have_one_length(search, nearest);
+	return (last_product < 0 || are_usual_rows_beyond(search, 2 * last_product)) && !have_one_length(search, nearest);
 }
 
 } /* namespace */
