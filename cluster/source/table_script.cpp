@@ -16,6 +16,11 @@ BEGIN
 	RAISE insufficient_privilege USING MESSAGE = format('%s follows a source, so write to the source instead', TG_RELID::regclass);
 END $$;
 
+CREATE OR REPLACE FUNCTION qdrant_storage.is_reserved_schema(home name) RETURNS boolean
+LANGUAGE sql IMMUTABLE SET search_path = pg_catalog, pg_temp AS $$
+	SELECT home ~ '^(pg_|(information_schema|qdrant(_admin|_cluster|_remote|_storage)?)$)'
+$$;
+
 CREATE OR REPLACE FUNCTION qdrant_storage.source_columns(t jsonb) RETURNS TABLE (number integer, name name, type text)
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 	SELECT number, name, coalesce((SELECT format_type(CASE WHEN is_array THEN typarray ELSE y.oid END, modifier) FROM pg_type y
@@ -83,7 +88,7 @@ BEGIN
 	SELECT * INTO own FROM qdrant_storage.followed_tables WHERE (schema_name, table_name) = (home, wanted);
 	IF FOUND THEN
 		RETURN own;
-	ELSIF home ~ '^(pg_|(information_schema|qdrant(_admin|_cluster|_remote|_storage)?)$)' THEN
+	ELSIF qdrant_storage.is_reserved_schema(home) THEN
 		RAISE reserved_name USING MESSAGE = format('the schema of %I.%I is reserved here. Take the table out of the publication.', home, wanted);
 	ELSIF to_regclass(format('%I.%I', home, wanted)) IS NOT NULL THEN
 		RAISE duplicate_table USING MESSAGE = format('the source publishes %I.%I, but a local table has that name. Rename or drop it.', home, wanted);
@@ -165,16 +170,21 @@ BEGIN
 	RETURN is_harmed;
 END $$;
 
+-- A schema may have had another name between two polls. That stops the stream, unless a table here has that name too.
+CREATE OR REPLACE FUNCTION qdrant_storage.may_have_swapped(old jsonb, new jsonb) RETURNS boolean
+LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
+	SELECT old -> 'schema_revision' <> new -> 'schema_revision' AND (SELECT count(*) FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+		WHERE relname = (new ->> 'name')::name AND relkind IN ('r', 'p') AND NOT qdrant_storage.is_reserved_schema(nspname)) > 1
+$$;
+
 -- Whether rows may have changed without a record in the stream. ALTER TYPE ... USING changes both the file and the
 -- column's revision. VACUUM FULL and TRUNCATE change only the file, and SET NOT NULL only the revision.
 -- The stream has the names of its time. Of several new or altered columns, one may have had another's name between two polls.
 -- No poll has seen the labels that the type of a new column had at its first writes.
--- A schema may have had another name too. That stops the stream, unless a table of the same name here has taken the rows.
 CREATE OR REPLACE FUNCTION qdrant_storage.has_migrated(old jsonb, new jsonb) RETURNS boolean
 LANGUAGE sql STABLE SET search_path = pg_catalog, pg_temp AS $$
 	SELECT (SELECT old - apart IS DISTINCT FROM new - apart FROM CAST('{columns,file,generated,may_have_gap,query,schema_revision,width}' AS text[]) apart)
-		OR old -> 'schema_revision' <> new -> 'schema_revision'
-			AND (SELECT count(*) FROM pg_class WHERE relname = (new ->> 'name')::name AND relkind IN ('r', 'p') AND relpersistence <> 't') > 1
+		OR qdrant_storage.may_have_swapped(old, new)
 		OR old -> 'file' <> new -> 'file' AND (new -> 'may_have_gap')::boolean
 		OR (SELECT bool_or(old -> 'file' <> new -> 'file' AND a -> 'revision' IS DISTINCT FROM b -> 'revision' OR CASE
 					WHEN a IS NULL THEN (b -> 'has_default')::boolean OR old -> 'generated' ? (b ->> 'number') OR b -> 'labels' NOT IN ('null', '{}')
@@ -195,7 +205,8 @@ DECLARE
 	t jsonb;
 BEGIN
 	SELECT min(format('%I.%I', coalesce(b, a) ->> 'schema', coalesce(b, a) ->> 'name')) FILTER (WHERE qdrant_storage.has_migrated(a, b)),
-		last IS NOT NULL AND bool_or(a - 'file' - 'may_have_gap' - 'schema_revision' IS DISTINCT FROM b - 'file' - 'may_have_gap' - 'schema_revision'),
+		last IS NOT NULL AND bool_or(a - 'file' - 'may_have_gap' - 'schema_revision' IS DISTINCT FROM b - 'file' - 'may_have_gap' - 'schema_revision'
+			OR qdrant_storage.may_have_swapped(a, b)),
 		string_agg(format('%I.%I %s', b ->> 'schema', b ->> 'name', jsonb_path_query_array(b, '$.generated.*')), ', ')
 			FILTER (WHERE NOT coalesce(a -> 'generated', '{}') @> (b -> 'generated'))
 	INTO migrated, is_migrating, generated

@@ -127,7 +127,7 @@ def test_a_reader_never_misses_the_rows_whose_keys_change(source, node, app, sql
 
 def test_harmless_changes_need_no_resync(source, node, app):
     app("DROP SCHEMA IF EXISTS s CASCADE; CREATE SCHEMA s; GRANT USAGE ON SCHEMA s TO reader")
-    app("CREATE TABLE s.staging (id int PRIMARY KEY)")
+    app("CREATE TABLE s.staging (id int PRIMARY KEY); CREATE TABLE s.attachments (id int PRIMARY KEY)")
     source.admin()("ALTER PUBLICATION search ADD TABLES IN SCHEMA s")
     catch_up(node)
     before = resyncs(node)
