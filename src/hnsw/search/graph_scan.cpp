@@ -51,10 +51,11 @@ uint64 ef_for_trust(const RecallAim &aim, uint64 rank)
 	return static_cast<uint64>(std::min<float>(aim.effort.for_limit(static_cast<double>(rank)), kMostEf));
 }
 
-/* A beam is twice as wide as k, so a few dead rows need no second one. */
+/* The highest rank that the first beam's ef suffices for. A beam is at least twice as wide as k, so a few dead rows never
+ * need a second one. */
 uint32 first_trusted_rank(const RecallAim &aim, const ScanRequest &request)
 {
-	const uint32 least = request.k + request.k / 2;
+	const uint32 least = std::max(request.k + request.k / 2, std::min(request.ef, kLeastRank));
 	uint32 rank = request.ef;
 	while (request.k > 0 && rank > least && ef_for_trust(aim, rank) > request.ef)
 		rank -= 1 + rank / 8;
@@ -286,7 +287,8 @@ private:
 			found_.rows.size() + found_.dead.size() <= wants_.trusted_rank)
 			return Stop::kIncomplete;
 		const uint64 missing = demand.k - std::min(demand.k, demand.found);
-		const uint64 rows = std::max({kGrowth * demand.consumed, demand.consumed + missing, uint64{best_pending_}});
+		const uint64 rows = std::max({kGrowth * demand.consumed, demand.consumed + missing,
+									  uint64{std::min(best_pending_, wants_.trusted_rank)}});
 		const uint64 dead = dead_before_row(found_, rows) * 3 / 2; /* the last beam has not met all */
 		const uint64 rank = std::max<uint64>(rows + dead, wants_.trusted_rank * 3 / 2);
 		/* A beam has two places for each unit of ef, and a dead node needs only one. */

@@ -72,7 +72,7 @@ uint32 nearest_node_beyond(std::span<const FoundRow> rows, float distance)
 /* Rows with equal distances share a rank. Returns the last row if there are fewer ranks. */
 const FoundRow *row_at_rank(std::span<const FoundRow> rows, size_t rank)
 {
-	NearestNodes nearest;
+	NearestNodes nearest; /* of places, instead of nodes */
 	for (uint32 place = 0; place < rows.size(); place++)
 		nearest.offer(rows[place].distance, place);
 	return &rows[nearest.nodes[std::min<size_t>(rank, nearest.count) - 1].id];

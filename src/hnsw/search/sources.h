@@ -100,7 +100,7 @@ struct ScanRequest : ScanWants {
 	uint32 k = 0;
 	ScanFilter filter = ScanFilter::kNone; /* it only spares reads: rows that fail it may still come */
 	uint32 expected_rank = 0;              /* with a filter: of the k-th row that passes, among all rows */
-	uint32 trusted_rank = 0;               /* with a filter: the rank up to which a beam of ef is right */
+	uint32 trusted_rank = 0;               /* up to which a beam of ef is right; callers set it with a filter */
 	float range = kNoRange;
 };
 
