@@ -201,6 +201,13 @@ REINDEX INDEX item_v;
 DO $$BEGIN PERFORM hnsw_prewarm('item_v'); END$$;
 SELECT cmp_ok(max(codes_scored(v - array_fill(0.8, '{128}')::vector)), '<', 3000::bigint, 'nor does a query against the centre that has near rows')
 FROM item WHERE id % 100 = 0;
+
+-- The centre stays among the long rows of another model.
+UPDATE item SET v = array_fill(-10, '{128}')::vector - v;
+REINDEX INDEX item_v;
+INSERT INTO item SELECT id, v + array_fill(0.8, '{128}')::vector FROM mixture WHERE id > 5000;
+DO $$BEGIN PERFORM hnsw_merge('item_v'), hnsw_prewarm('item_v'); END$$;
+SELECT cmp_ok(max(codes_scored(v)), '<', 4000::bigint, 'nor do the rows of a new model') FROM item WHERE id > 5000 AND id % 50 = 0;
 DROP TABLE item, ask;
 
 -- Without the longest rows, the next ones must lead to each other by their products.

@@ -35,19 +35,26 @@ template <class CopyEnds> bool have_one_way_edges(const NearestNodes &nearest, C
 	return evidence < 0;
 }
 
-/* Whether their values are about equally long. Decoded codes seldom are. */
-bool have_one_length(IndexSearch *search, const NearestNodes &nearest)
+struct Lengths {
+	bool are_equal; /* those of decoded codes seldom are */
+	float mean_cosine;
+};
+
+Lengths measure_lengths(IndexSearch *search, const NearestNodes &nearest)
 {
 	constexpr float kRounding = 0.005F;
 	const GraphDistance distance = search->reader.handle->distance();
-	float least = kNoRange, most = 0;
+	const Value &query = search->query.core.value;
+	const float of_query = std::sqrt(-distance(query, query));
+	float least = kNoRange, most = 0, cosines = 0;
 	for (const Candidate &node : std::span(nearest.nodes, nearest.count))
 		visit_value(search, node.id, [&](const Value &value) {
-			const float squared = -distance(value, value);
+			const float squared = -distance(value, value), lengths = of_query * std::sqrt(squared);
 			least = std::min(least, squared);
 			most = std::max(most, squared);
+			cosines += lengths > 0 ? -distance(query, value) / lengths : 0;
 		});
-	return most - least <= kRounding * most;
+	return {most - least <= kRounding * most, cosines / static_cast<float>(nearest.count)};
 }
 
 /* Whether the query's product with a usual row is less than -distance. The centre stands for that row at no cost. It
@@ -67,13 +74,17 @@ bool are_usual_rows_beyond(IndexSearch *search, float distance)
 }
 
 /* Whether the best products are negative, or much nearer to zero than a usual one. Then any short row beats nearly all
- * others, and nothing near the walk tells whether there is one. */
+ * others, and nothing near the walk tells whether there is one. But rows at a small angle are a topic of the query. */
 bool points_away(IndexSearch *search, const NearestNodes &nearest)
 {
+	constexpr float kMostCosine = 0.35F;
 	if (nearest.count == 0 || options_of(search->reader.index).normalized)
 		return false;
 	const float last_product = -nearest.nodes[nearest.count - 1].distance;
-	return (last_product < 0 || are_usual_rows_beyond(search, 2 * last_product)) && !have_one_length(search, nearest);
+	if (last_product >= 0 && !are_usual_rows_beyond(search, 2 * last_product))
+		return false;
+	const Lengths lengths = measure_lengths(search, nearest);
+	return !lengths.are_equal && (last_product < 0 || lengths.mean_cosine < kMostCosine);
 }
 
 } /* namespace */
