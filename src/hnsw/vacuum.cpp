@@ -416,7 +416,8 @@ void repair_page(Vacuum &vacuum, BlockNumber block, Damaged *damaged)
 		merge_meanwhile(vacuum);
 }
 
-/* For the curves of recall. A few popular nodes can answer most queries, so nodes also count by the edges to them. */
+/* For the curves of recall. A few popular nodes can answer most queries, so nodes also count by the edges to them.
+ * Edges that an interrupted VACUUM has repaired are not counted. */
 uint64 weight_of_deleted(const Vacuum &vacuum)
 {
 	const double lost_share = static_cast<double>(vacuum.lost_edges) / static_cast<double>(Max(vacuum.edges, 1));

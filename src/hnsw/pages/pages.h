@@ -110,7 +110,7 @@ constexpr uint64 kCurvesVersion = 1;
 
 /* See hnsw/recall/README.md. Libraries before 0.4.0 neither read nor write it, so their indexes have zeros here. */
 struct RecallState {
-	uint64 removed_nodes; /* by all VACUUMs; those that a review has linked again count too */
+	uint64 removed_nodes; /* by all VACUUMs; popular ones weigh more, and those that a review has linked count too */
 	uint64 version;
 	MeasuredCurve curves[kCurveKinds];
 

@@ -51,8 +51,8 @@ uint64 ef_for_trust(const RecallAim &aim, uint64 rank)
 	return static_cast<uint64>(std::min<float>(aim.effort.for_limit(static_cast<double>(rank)), kMostEf));
 }
 
-/* The highest rank that the first beam's ef suffices for. A beam is at least twice as wide as k, so a few dead rows never
- * need a second one. */
+/* The highest rank that the first beam's ef suffices for. So that a few dead rows need no second beam, it is at least
+ * 1.5 k. A search for one row walks as one for ten does. */
 uint32 first_trusted_rank(const RecallAim &aim, const ScanRequest &request)
 {
 	const uint32 least = std::max(request.k + request.k / 2, std::min(request.ef, kLeastRank));
@@ -287,6 +287,7 @@ private:
 			found_.rows.size() + found_.dead.size() <= wants_.trusted_rank)
 			return Stop::kIncomplete;
 		const uint64 missing = demand.k - std::min(demand.k, demand.found);
+		/* At least as many as the first beam was trusted for. */
 		const uint64 rows = std::max({kGrowth * demand.consumed, demand.consumed + missing,
 									  uint64{std::min(best_pending_, wants_.trusted_rank)}});
 		const uint64 dead = dead_before_row(found_, rows) * 3 / 2; /* the last beam has not met all */

@@ -35,12 +35,12 @@ template <class CopyEnds> bool have_one_way_edges(const NearestNodes &nearest, C
 	return evidence < 0;
 }
 
-struct Lengths {
-	bool are_equal; /* those of decoded codes seldom are */
-	float mean_cosine;
+struct NearestValues {
+	bool have_one_length; /* decoded codes seldom have */
+	float mean_cosine;    /* with the query */
 };
 
-Lengths measure_lengths(IndexSearch *search, const NearestNodes &nearest)
+NearestValues examine_values(IndexSearch *search, const NearestNodes &nearest)
 {
 	constexpr float kRounding = 0.005F;
 	const GraphDistance distance = search->reader.handle->distance();
@@ -58,10 +58,11 @@ Lengths measure_lengths(IndexSearch *search, const NearestNodes &nearest)
 }
 
 /* Whether the query's product with a usual row is less than -distance. The centre stands for that row at no cost. It
- * may stem from other rows, so it counts only if the query clearly points against it. */
+ * may stem from other rows, so it counts only if the query clearly points against it. An index without a centre
+ * has no copy, so its pages are sampled. */
 bool are_usual_rows_beyond(IndexSearch *search, float distance)
 {
-	constexpr float kMostCosine = -0.3F;
+	constexpr float kCosineAgainst = -0.3F;
 	const IndexHandle &handle = *search->reader.handle;
 	if (!handle.has_space())
 		return are_most_nodes_beyond(search, distance);
@@ -70,21 +71,21 @@ bool are_usual_rows_beyond(IndexSearch *search, float distance)
 	const float *query = widened(handle.format, search->query.core.value.data, wide);
 	const CosineTerms terms = kernels().cosine_f32(query, handle.space.centre, dims);
 	pfree(wide);
-	return -terms.dot > std::max(distance, -kMostCosine * std::sqrt(terms.norm_a) * std::sqrt(terms.norm_b));
+	return -terms.dot > std::max(distance, -kCosineAgainst * std::sqrt(terms.norm_a) * std::sqrt(terms.norm_b));
 }
 
 /* Whether the best products are negative, or much nearer to zero than a usual one. Then any short row beats nearly all
  * others, and nothing near the walk tells whether there is one. But rows at a small angle are a topic of the query. */
 bool points_away(IndexSearch *search, const NearestNodes &nearest)
 {
-	constexpr float kMostCosine = 0.35F;
+	constexpr float kCosineOfTopic = 0.35F;
 	if (nearest.count == 0 || options_of(search->reader.index).normalized)
 		return false;
 	const float last_product = -nearest.nodes[nearest.count - 1].distance;
 	if (last_product >= 0 && !are_usual_rows_beyond(search, 2 * last_product))
 		return false;
-	const Lengths lengths = measure_lengths(search, nearest);
-	return !lengths.are_equal && (last_product < 0 || lengths.mean_cosine < kMostCosine);
+	const NearestValues values = examine_values(search, nearest);
+	return !values.have_one_length && (last_product < 0 || values.mean_cosine < kCosineOfTopic);
 }
 
 } /* namespace */
