@@ -1,6 +1,8 @@
 /*
  * batches.cpp: see batches.h.
  */
+#include <utility>
+
 #include "foreign/batches.h"
 
 #include "foreign/aliases.h"

@@ -89,7 +89,9 @@ std::span<const Condition> WebQuery::key_conditions()
 		if (last == words.size() || !words[last].word.is_dropped)
 			continue;
 		const Item &from = items_[words[i].item], &to = items_[words[last].item];
-		const std::string text = std::string(from.text).append(&from == &to ? "" : " " + std::string(to.text));
+		std::string text(from.text);
+		if (&from != &to)
+			text.append(" ").append(to.text);
 		keys.push_back({.kind = Condition::kText, .word = copy_to(arena_, text)});
 	}
 	return {keys.begin(), keys.size()};
