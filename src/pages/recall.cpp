@@ -3,6 +3,7 @@
  */
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "pages/recall.h"
 
@@ -284,7 +285,10 @@ std::span<NearRow> RecallRun::ask_index(uint32 number, std::span<NearRow> room, 
 RecallHits RecallRun::search(uint32 number, uint32 k)
 {
 	const RecallQuery &query = queries_[number];
-	RecallHits hits = {0, std::min<uint32>(k, query.nearest.size()), query.nearest.empty()};
+	RecallHits hits = {0, std::min<uint32>(k, query.nearest.size()), 0, 0, query.nearest.empty()};
+	for (uint32 i = 0; i < hits.wanted; i++)
+		hits.wanted_distances += i == 0 || query.nearest[i].distance > query.nearest[i - 1].distance;
+	double last = NAN;
 	IndexScanDesc scan = begin_scan(number, k);
 	size_t next = 0; /* most rows come in the order of `nearest`, and need no read of the table */
 	for (uint32 read = 0; read < hits.wanted && index_getnext_tid(scan, ForwardScanDirection) != nullptr; poll()) {
@@ -295,7 +299,10 @@ RecallHits RecallRun::search(uint32 number, uint32 k)
 			continue;
 		const double distance = is_known ? known->distance : distance_of_fetched(query.value);
 		next = is_known ? known - query.nearest.begin() : next;
-		hits.found += distance <= query.nearest[hits.wanted - 1].distance;
+		if (distance <= query.nearest[hits.wanted - 1].distance) {
+			hits.found++;
+			hits.found_distances += std::exchange(last, distance) != distance;
+		}
 		if (read++ == 0)
 			hits.has_nearest = distance <= query.nearest[0].distance;
 	}

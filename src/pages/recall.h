@@ -39,7 +39,8 @@ struct RecallQuery {
 
 struct RecallHits {
 	uint32 found, wanted;
-	bool has_nearest; /* in the first place */
+	uint32 found_distances, wanted_distances; /* the same, if rows at one distance count as one */
+	bool has_nearest;                         /* in the first place */
 };
 
 class RecallRun {

@@ -109,6 +109,10 @@ sql "SELECT setseed(0.6); CREATE TABLE scaled AS SELECT ((v + noise() * array_fi
 	CREATE INDEX scaled_v ON scaled USING hnsw (v vector_ip_ops)" >/dev/null
 at_most "$(sql "$pages; SELECT (hnsw_recall('scaled_v', 250, 10, 10) - hnsw_recall('scaled_v', 250, 10, 10,
 	ARRAY(SELECT q FROM ask)))::numeric")" 0.05 "nor do those of other lengths, by inner product"
+sql "CREATE TABLE blank AS SELECT v FROM item WHERE id <= 5000 UNION ALL SELECT array_fill(0, '{120}')::vector(120) FROM generate_series(1, 60);
+	CREATE INDEX blank_v ON blank USING hnsw (v vector_l2_ops); SELECT hnsw_measure('blank_v')" >/dev/null
+at_least "$(sql "$pages; SELECT ((1 - recall) / (1 - hnsw_recall('blank_v', 160, 100, 100)))::numeric FROM hnsw_recall_curve('blank_v')
+	WHERE (graph, k, ef_search) = ('pages', 100, 100)")" 2 "a curve counts 60 zero vectors as one of the nearest rows"
 at_most "$(sql "$pages; SET hnsw.iterative_scan = strict_order; SET hnsw.target_recall = 0.99;
 	SELECT hnsw_recall('item_v', 50, 10, 10)")" 0.85 "its ef_search overrides a target in iterative scans too"
 

@@ -40,9 +40,14 @@ struct Misses {
 	}
 };
 
+/* Many copies of one vector are found at once. They must not hide the misses among the other rows, because a filter or
+ * a deletion can take them all away. */
 Misses misses_of(const pages::RecallHits &hits)
 {
-	const double rows = hits.wanted > 0 ? 1 - static_cast<double>(hits.found) / hits.wanted : 0;
+	const auto missed = [](uint32 found, uint32 wanted) { return 1 - static_cast<double>(found) / wanted; };
+	const double rows =
+		hits.wanted > 0 ? std::max(missed(hits.found, hits.wanted), missed(hits.found_distances, hits.wanted_distances))
+						: 0;
 	return {rows, hits.has_nearest ? 0.0 : 1.0};
 }
 
