@@ -39,6 +39,17 @@ uint64 next_rank(uint64 rank, const candidates::Demand &demand)
 	return rank + std::clamp(needed, rank / kLeastGrowthDivisor, rank);
 }
 
+/* A curve gives the mean over all ranks, but a walk misses most at its last ones. Behind dead rows, only those are
+ * wanted. The default target has room to spare. */
+uint64 ef_behind_dead_rows(const IndexSearch &search, uint64 rank, const candidates::Demand &demand)
+{
+	constexpr uint64 kEfPerDeadRow = 3;
+	if (search.aim.target.recall <= kDefaultRecall || search.progress.wants.filter != ScanFilter::kNone)
+		return 0;
+	const uint64 without_dead_rows = std::max(demand.k, 2 * demand.found); /* see next_rank() */
+	return kEfPerDeadRow * (rank - std::min(rank, without_dead_rows));
+}
+
 /* A plain index scan ends at the width of a beam on pages, not counting dead nodes. A filtered scan of a lean copy ends
  * there for each k rows, because a walk that knows the filter then does better. */
 uint64 last_rank(const IndexSearch &search, const candidates::Demand &demand)
@@ -125,7 +136,8 @@ bool CopyWalk::resume(const candidates::Demand &demand)
 		search_->way = GraphWay::kChanged;
 		return false;
 	}
-	return run_round(*copy, std::max<uint64>(promised_ef(search_->progress), demand.k * demand.look_ahead));
+	return run_round(*copy, std::max<uint64>({promised_ef(search_->progress), demand.k * demand.look_ahead,
+											  ef_behind_dead_rows(*search_, rank_, demand)}));
 }
 
 bool CopyWalk::walk_to_rank(uint32 rank)

@@ -48,7 +48,9 @@ uint64 ef_for_trust(const RecallAim &aim, uint64 rank)
 {
 	if (aim.target.recall <= kDefaultRecall)
 		return 0;
-	return static_cast<uint64>(std::min<float>(aim.effort.for_limit(static_cast<double>(rank)), kMostEf));
+	const auto for_target =
+		static_cast<uint64>(std::min<float>(aim.effort.for_limit(static_cast<double>(rank)), kMostEf));
+	return std::max(for_target, std::min(rank, kMostEf));
 }
 
 /* The highest rank that the first beam's ef suffices for. So that a few dead rows need no second beam, it is at least
