@@ -128,6 +128,12 @@ SELECT cmp_ok(avg((id = (SELECT id FROM item ORDER BY v <-> outlier.v LIMIT 1)):
 FROM item outlier WHERE id > 0 AND id % 60 = 0;
 DROP TABLE item;
 
+-- The outliers choose the shortest rows, whose lists overflow.
+DO 'BEGIN PERFORM setseed(0.3); END';
+SELECT keeps_recall('outliers beside popular rows',
+	$$SELECT id, CASE WHEN id % 6 = 0 THEN noise(6) ELSE v * array_fill(1 + 0.6 * random(), '{128}')::vector END FROM mixture$$,
+	'SELECT v FROM item WHERE id % 6 = 0', 'l2', 1, 0.988, 'layout = inline');
+
 -- One theme has 600 long rows. Each other theme has one, and 25 short ones. Only their edges would lead to it.
 DO 'BEGIN PERFORM setseed(0.6); END';
 CREATE TABLE theme AS WITH shared AS (SELECT noise(1.4) AS v) SELECT t, v + noise(1) AS v FROM shared, generate_series(0, 60) t;

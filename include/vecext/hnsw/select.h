@@ -17,6 +17,9 @@
 
 namespace vecext::hnsw {
 
+/* By builds and bulk merges. Full lists would make the next merges costly. */
+constexpr uint32_t kSlotsLeftFree = 4;
+
 /* How many neighbours a new node gets at most. A list of level 0 has room for 2m, the
  * half of which others fill; with fewer than 16, searches lose their way. */
 inline uint32_t neighbours_at_first(const NodeLayout &layout, uint32_t m) noexcept
@@ -42,6 +45,16 @@ inline float comparable(const GraphDistance &distance, const Value &value) noexc
 		return 1;
 	const float squared = -distance(value, value);
 	return squared > 0 ? 1 / std::sqrt(squared) : 0;
+}
+
+/* By inner product it is mutual only among vectors of one length. Most indexes by that distance have such vectors. */
+inline bool is_nearness_mutual(const GraphDistance &distance, const Value &value, const Value &other) noexcept
+{
+	constexpr float kRounding = 0.002F;
+	if (distance.metric() != Metric::kInnerProduct)
+		return true;
+	const float own = distance(value, value);
+	return std::abs(distance(other, other) - own) <= kRounding * std::abs(own);
 }
 
 /* Fewer candidates say nothing about the shape of the data. */

@@ -18,8 +18,6 @@ namespace {
 
 using batch::NearRow;
 
-/* Full lists would make the first merges dear. */
-constexpr uint32_t kSlotsLeftFree = 4;
 constexpr uint32_t kRowsPerPoll = 4096;
 
 batch::ChoiceOptions choice_options(const BuildOptions &options, const NodeLayout &layout)

@@ -2,6 +2,7 @@
 #include "core/hnsw/connect.h"
 
 #include <algorithm>
+#include <ranges>
 #include <span>
 #include <vector>
 
@@ -149,6 +150,46 @@ bool connect_long_nodes(GraphState &state, Linker &linker, uint32_t entry, uint3
 	return true;
 }
 
+auto ends_of_edges(const Level &level, uint32_t id)
+{
+	const NodeRecord record = level.record(id);
+	return std::span(record.ids(), record.header().slots_used) |
+		   std::views::filter([](uint32_t end) { return end != kNoNode; });
+}
+
+/* An outlier chooses popular nodes, and their full lists drop it. Then only far nodes lead to it, and searches for it
+ * hardly pass those. So a node with at most half as many ways in as out gets edges from neighbours that have room.
+ * False when interrupts ended it. */
+bool connect_outliers(GraphState &state, Linker &linker, std::span<uint32_t> ways_in, const Interrupts &interrupts)
+{
+	constexpr uint32_t kNewWays = 3;
+	const Level &level = state.levels[0];
+	std::ranges::fill(ways_in, 0);
+	for (uint32_t id = 0; id < level.count; id++) {
+		if (id % kCheckInterval == 0 && interrupts.check())
+			return false;
+		for (const uint32_t end : ends_of_edges(level, id))
+			ways_in[end]++;
+	}
+	for (uint32_t id = 0; id < level.count; id++) {
+		if (id % kCheckInterval == 0 && interrupts.check())
+			return false;
+		auto neighbours = ends_of_edges(level, id);
+		if (neighbours.empty() || 2 * ways_in[id] > std::ranges::distance(neighbours) ||
+			!is_nearness_mutual(state.distance, state.value(0, id), state.value(0, neighbours.front())))
+			continue;
+		linker.look_around(0, id);
+		for (uint32_t added = 0; const uint32_t from : neighbours) {
+			auto ends = ends_of_edges(level, from);
+			if (std::ranges::distance(ends) + kSlotsLeftFree < level.layout->slots && std::ranges::count(ends, id) == 0)
+				added += linker.lead_edge(0, from, id, nullptr) ? 1 : 0;
+			if (added == kNewWays)
+				break;
+		}
+	}
+	return true;
+}
+
 } /* namespace */
 
 bool breadth_first_order(const GraphState &state, int level, const Interrupts &interrupts, uint32_t *order)
@@ -173,6 +214,8 @@ bool connect_all(GraphState &state, Linker &linker, const Interrupts &interrupts
 {
 	const EntryPoint entry = state.entry();
 	std::vector<uint32_t> queue(state.levels[0].count);
+	if (!connect_outliers(state, linker, queue, interrupts))
+		return false;
 	for (int level = entry.level; level >= 0; level--) {
 		const uint32_t start = state.descend_to(level, entry.level, entry.id);
 		if (!connect_level(state, linker, level, start, queue.data(), interrupts))

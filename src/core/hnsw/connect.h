@@ -7,7 +7,8 @@
  * edge from a near node that can be reached. What such an edge replaces is never
  * an edge by which the walk went, so nothing gets lost in turn.
  *
- * By inner product, a node also needs a way that does not lead over much shorter nodes.
+ * An outlier also needs ways from near nodes. By inner product, a node needs a way that does not lead over much
+ * shorter nodes.
  */
 #pragma once
 

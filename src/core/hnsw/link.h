@@ -41,7 +41,7 @@ public:
 
 	/* Adds an edge from a node to the record that search_near() was asked for: in
 	 * a free slot, or in place of an edge that is not the one by which parents[]
-	 * says its end is reached. False when there is neither. */
+	 * says its end is reached. False when there is neither. With a free slot, `parents` may be null. */
 	bool lead_edge(int level, uint32_t from, uint32_t id, const uint32_t *parents);
 
 	/* Estimate of what one Linker allocates. */

@@ -6,6 +6,7 @@
 #include "hnsw/write/graph_insert.h"
 #include "pages/inspect.h"
 #include "pg/injection.h"
+#include "vecext/hnsw/select.h"
 
 namespace vecext::hnsw {
 
@@ -107,7 +108,7 @@ void BackEdgeBatch::extend_list(const NodeRecord &record, std::span<const Edge> 
  * few edges. One would not do, because ordinary insertions also drop some. */
 std::span<const uint32> BackEdgeBatch::choose_anew(uint32 owner, const NodeRecord &record)
 {
-	constexpr uint32 kFewEdges = 2, kSlotsLeftFree = 4;
+	constexpr uint32 kFewEdges = 2;
 	const std::span used(record.ids(), record.header().slots_used);
 	for (const uint32 id : used)
 		if (id != kNoNode && plan_.knows(id))

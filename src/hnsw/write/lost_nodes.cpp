@@ -5,6 +5,7 @@
 
 #include "hnsw/pages/options.h"
 #include "hnsw/write/far_candidates.h"
+#include "vecext/hnsw/select.h"
 
 namespace vecext::hnsw {
 
@@ -15,15 +16,12 @@ namespace {
 constexpr uint64 kMostSaved = 512;
 uint64 allowance = kMostSaved;
 
-/* Among vectors of one length, nearness is mutual. Most indexes by inner product have such vectors. */
 bool differs_in_length(NeighbourSearch &search, uint32 other)
 {
-	constexpr float kRounding = 0.002F;
 	FoundNode node = {};
 	NodeHeader header = {};
-	const float own = search.distance_to(search.value());
-	return search.distance().metric() == Metric::kInnerProduct && search.load_node(other, &node, &header) &&
-		   std::abs(search.distance()(node.value, node.value) - own) > kRounding * std::abs(own);
+	return search.load_node(other, &node, &header) &&
+		   !is_nearness_mutual(search.distance(), search.value(), node.value);
 }
 
 /* Whether a search has ended much farther from the point, node `id`, than its nearer neighbours lie. In a small group,
