@@ -494,6 +494,7 @@ void Node::start_snapshots()
 		.apply = [=](const auto &change) { cluster->apply_here(change, timeout); },
 		.change_shards = [=](const auto &name, const auto &change) { cluster->change_shards(name, change, timeout); },
 		.lead_shard = std::bind_front(&dispatch::Cluster::lead_shard, cluster),
+		.await_known = std::bind_front(&dispatch::Cluster::await_known, cluster),
 		.confirm_tables = std::bind_front(&dispatch::Cluster::confirm_tables, cluster),
 		.confirm_name = [=](const auto &name) { cluster->find_current(name, std::nullopt, std::nullopt); },
 		.catch_up = [=] { cluster->store().change([](model::ClusterState *) {}, kWaitForMajority); },

@@ -39,6 +39,9 @@ public:
 	 * transferred first. If the shard has no active replica at all, it starts again here, empty. */
 	void lead_shard(const std::string &name, model::ShardId shard, const std::atomic<bool> &stop);
 
+	/* Waits until the other peers know of the collection what this one does, but at most a few seconds. */
+	void await_known(const std::string &name);
+
 	/* As NameLease::find(). Throws on a removed peer. */
 	std::shared_ptr<collection::Collection> find_current(const std::string &name, const NameLease::Keys &keys,
 														 std::optional<uint64_t> timeout_seconds);

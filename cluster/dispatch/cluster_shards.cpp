@@ -180,6 +180,12 @@ bool Cluster::change_shards(const std::string &name, const model::ShardOperation
 	return true;
 }
 
+void Cluster::await_known(const std::string &name)
+{
+	const auto collection = collection::collection_named(*store_.state(), name);
+	await_revision(collection->name, collection->revision, Clock::now() + kClaimTimeout);
+}
+
 void Cluster::lead_shard(const std::string &name, model::ShardId shard, const std::atomic<bool> &stop)
 {
 	const model::PeerId self = toc_.peer_id();
@@ -188,7 +194,7 @@ void Cluster::lead_shard(const std::string &name, model::ShardId shard, const st
 		CollectionMetadata next = *collection::collection_named(*store_.state(), name);
 		const model::ShardPlacement before = collection::shard_in(&next, shard);
 		if (before.leader == self && before.is_readable(self))
-			return await_revision(next.name, next.revision, Clock::now() + kClaimTimeout);
+			return await_known(name);
 		if (store_.state()->peers.at(self).is_listener)
 			throw model::bad_request(fmt::format("Peer {} is a listener. Restore the snapshot on another peer", self));
 		const auto claim = [&](CollectionMetadata *collection) { collection::claim_shard(collection, shard, self); };

@@ -40,6 +40,7 @@ struct ClusterCalls {
 	std::function<void(const collection::MetadataChange &)> apply;
 	std::function<void(const std::string &collection, const model::ShardOperation &)> change_shards;
 	std::function<void(const std::string &collection, model::ShardId, const std::atomic<bool> &stop)> lead_shard;
+	std::function<void(const std::string &collection)> await_known;
 	std::function<void(const std::string &collection, std::optional<model::ShardId>)> confirm_tables;
 	std::function<void(const std::string &collection)> confirm_name;
 	std::function<void()> catch_up; /* state() then has all earlier changes; it needs a majority */

@@ -222,6 +222,8 @@ public:
 		if (shards.empty())
 			return;
 		const MetadataPtr before = replace(shards);
+		/* A follower that needs a full copy serves its old rows until it learns that it is dead. */
+		context_.cluster->await_known(name_);
 		for (const auto &shard : shards)
 			drop_surplus(shard.first, before->shards.at(shard.first));
 		for (const auto &shard : shards)
