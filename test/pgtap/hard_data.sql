@@ -182,6 +182,18 @@ SET hnsw.ef_search = 40;
 SELECT cmp_ok(codes_scored(array_fill(-1, '{128}')::vector), '<', 1500::bigint, 'nor does a search with a fixed effort');
 RESET hnsw.ef_search;
 
+-- Each query has had 30 rows near it. They lead to each other, and hide that the other rows are all far.
+CREATE TABLE bereft AS SELECT id, v - array_fill(3, '{128}')::vector AS q FROM mixture WHERE id % 300 = 0;
+CREATE TABLE former AS SELECT id, v::vector(128) FROM positive UNION ALL SELECT -id, (q + noise(0.3))::vector(128) FROM bereft, generate_series(1, 30);
+CREATE INDEX former_v ON former USING hnsw (v vector_ip_ops);
+DO $$BEGIN PERFORM hnsw_prewarm('former_v'); END$$;
+DELETE FROM former WHERE id < 0;
+SELECT cmp_ok(avg((SELECT count(*) FROM (
+	(SELECT id FROM former ORDER BY v <#> q LIMIT 10) INTERSECT
+	(SELECT id FROM positive ORDER BY v <#> q LIMIT 10)) s)) / 10, '>=', 0.95, 'queries against the rows, behind deleted ones')
+FROM bereft;
+DROP TABLE former, bereft;
+
 -- On pages, these take a filtered walk.
 SET hnsw.use_copy = off;
 CREATE TABLE ask AS SELECT q, (SELECT v <#> q FROM positive ORDER BY 1 OFFSET 10 LIMIT 1) AS bound,

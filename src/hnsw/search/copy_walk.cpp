@@ -39,15 +39,20 @@ uint64 next_rank(uint64 rank, const candidates::Demand &demand)
 	return rank + std::clamp(needed, rank / kLeastGrowthDivisor, rank);
 }
 
+/* The ranks that a search has needed beyond those of its rows (next_rank()). With a filter, that is unknown. */
+uint64 dead_ranks(const IndexSearch &search, uint64 rank, const candidates::Demand &demand)
+{
+	if (search.progress.wants.filter != ScanFilter::kNone)
+		return 0;
+	return rank - std::min(rank, std::max(demand.k, 2 * demand.found));
+}
+
 /* A curve gives the mean over all ranks, but a walk misses most at its last ones. Behind dead rows, only those are
  * wanted. The default target has room to spare. */
-uint64 ef_behind_dead_rows(const IndexSearch &search, uint64 rank, const candidates::Demand &demand)
+uint64 ef_behind_dead_rows(const RecallAim &aim, uint64 dead)
 {
 	constexpr uint64 kEfPerDeadRow = 3;
-	if (search.aim.target.recall <= kDefaultRecall || search.progress.wants.filter != ScanFilter::kNone)
-		return 0;
-	const uint64 without_dead_rows = std::max(demand.k, 2 * demand.found); /* see next_rank() */
-	return kEfPerDeadRow * (rank - std::min(rank, without_dead_rows));
+	return aim.target.recall > kDefaultRecall ? kEfPerDeadRow * dead : 0;
 }
 
 /* A plain index scan ends at the width of a beam on pages, not counting dead nodes. A filtered scan of a lean copy ends
@@ -99,7 +104,7 @@ bool CopyWalk::begin(IndexSearch *search)
 	const uint32 known = rows.size();
 	if (!run_round(*open.copy, promised_ef(search->progress)))
 		return false;
-	scans_codes_ = needs_scan_of_copy(search, graph, walk_.measured());
+	scans_codes_ = needs_scan_of_copy(search, graph, walk_.measured(), -kNoRange);
 	if (!scans_codes_ && !(far_query_needs_more(*search) && may_be_far() &&
 						   is_far_query(search, nearest_nodes({rows.begin() + known, rows.end()}))))
 		return true;
@@ -136,8 +141,16 @@ bool CopyWalk::resume(const candidates::Demand &demand)
 		search_->way = GraphWay::kChanged;
 		return false;
 	}
-	return run_round(*copy, std::max<uint64>({promised_ef(search_->progress), demand.k * demand.look_ahead,
-											  ef_behind_dead_rows(*search_, rank_, demand)}));
+	const uint64 dead = dead_ranks(*search_, rank_, demand);
+	const uint64 ef = std::max<uint64>(
+		{promised_ef(search_->progress), demand.k * demand.look_ahead, ef_behind_dead_rows(search_->aim, dead)});
+	if (!run_round(*copy, ef))
+		return false;
+	/* Dead nodes were the nearest, so the first test has not seen those that matter now. */
+	if (scans_codes_ || dead <= kLeastRank || !may_have_unpopular_nodes(*search_))
+		return true;
+	scans_codes_ = needs_scan_of_copy(search_, copy->graph, walk_.measured(), bound_at_rank(rank_ - kLeastRank));
+	return !scans_codes_ || run_round(*copy, ef);
 }
 
 bool CopyWalk::walk_to_rank(uint32 rank)

@@ -185,6 +185,22 @@ bool has_missed_any(const WideEntries &entries, std::span<const FoundRow> rows, 
 	return false;
 }
 
+/* True if it has swept. The first beam with enough live nodes decides. A wider one adds only the rows at its edge,
+ * which tell nothing of the nearest. */
+bool sweep_for_unpopular_nodes(IndexSearch *search, std::span<const FoundRow> new_rows)
+{
+	ScanProgress &progress = search->progress;
+	if (progress.wants.iteration != IterativeScan::kOff || !may_have_unpopular_nodes(*search))
+		return false;
+	const NearestNodes nearest = progress.knows_nearest ? NearestNodes{} : nearest_nodes(new_rows);
+	progress.knows_nearest |= nearest.count == kLeastRank;
+	if (!needs_scan_of_pages(search, nearest))
+		return false;
+	sweep(search, distance_at_rank(search->found.rows, &FoundRow::likely_most,
+								   std::max(progress.wants.ef, progress.wants.trusted_rank)));
+	return true;
+}
+
 } /* namespace */
 
 void walk_pages(IndexSearch *search, const MetaPage &meta)
@@ -203,13 +219,8 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 	const uint32 known = rows.size();
 	search_from_top(search->reader, search->query, search->layer, meta.state.entry_point, search_layer_from, &walk);
 	const auto found = [&] { return std::span(rows.begin() + known, rows.end()); };
-	/* A wider beam adds only the rows at its edge, which tell nothing of the nearest. */
 	const bool is_first = progress.beams++ == 0;
-	if (progress.wants.iteration == IterativeScan::kOff && may_have_unpopular_nodes(*search) &&
-		needs_scan_of_pages(search, is_first ? nearest_nodes(found()) : NearestNodes{}))
-		return sweep(search, distance_at_rank(rows, &FoundRow::likely_most,
-											  std::max(progress.wants.ef, progress.wants.trusted_rank)));
-	if (!is_first)
+	if (sweep_for_unpopular_nodes(search, found()) || !is_first)
 		return;
 	WideEntries wide = {};
 	const auto repeat = [&] {
@@ -237,8 +248,10 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 			return sweep(search);
 		if (is_tight)
 			progress.widening = kTightGroupWidening;
-		if (prepare_for_far_query() || is_tight)
+		if (prepare_for_far_query() || is_tight) {
 			repeat();
+			sweep_for_unpopular_nodes(search, found());
+		}
 		return;
 	}
 	/* A coded search that ends among near copies has measured no node outside them. */
@@ -257,6 +270,7 @@ void walk_pages(IndexSearch *search, const MetaPage &meta)
 	}
 	if (prepare_for_far_query() || walk.outside != kNoNode)
 		repeat();
+	sweep_for_unpopular_nodes(search, found());
 }
 
 void continue_on_pages(IndexSearch *search)

@@ -23,6 +23,7 @@ struct ScanProgress {
 	bool exhausted = false; /* no edge leads that scan on */
 	uint64 tuples_visited = 0;
 	uint32 beams = 0;                /* that have walked pages from the top */
+	bool knows_nearest = false;      /* one of them has found kLeastRank live nodes; only by inner product */
 	uint32 widening = 1;             /* of the beam on pages */
 	bool ignores_edge_codes = false; /* they have proved blind to this query */
 	float growth = 1;                /* of the same beam, by beam_growth() */

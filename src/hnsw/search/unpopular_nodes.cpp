@@ -118,7 +118,8 @@ bool needs_scan_of_pages(IndexSearch *search, const NearestNodes &nearest)
 }
 
 /* A list that changes meanwhile only disturbs the sample. */
-bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, std::span<const packed::Measured> measured)
+bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, std::span<const packed::Measured> measured,
+						float beyond)
 {
 	constexpr uint64 kMostNodesByDefault = 1000000;
 	if (!may_have_unpopular_nodes(*search) ||
@@ -134,7 +135,8 @@ bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, std::sp
 	};
 	NearestNodes nearest;
 	for (const packed::Measured &node : measured)
-		nearest.offer(node.bounds.least, node.node);
+		if (node.bounds.most > beyond)
+			nearest.offer(node.bounds.least, node.node);
 	NearestNodes records = nearest;
 	for (Candidate &record : std::span(records.nodes, records.count))
 		record.id = graph.record_of(record.id);

@@ -14,8 +14,9 @@ namespace vecext::hnsw {
 bool may_have_unpopular_nodes(const IndexSearch &search);
 
 /* Both are false unless the search can afford that scan. A finding holds for the later walks of the query on pages,
- * which may give no nodes. */
+ * which may give no nodes. In the copy, only the nodes beyond that distance count. */
 bool needs_scan_of_pages(IndexSearch *search, const NearestNodes &nearest);
-bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, std::span<const packed::Measured> measured);
+bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, std::span<const packed::Measured> measured,
+						float beyond);
 
 } /* namespace vecext::hnsw */
