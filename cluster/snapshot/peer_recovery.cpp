@@ -222,8 +222,7 @@ public:
 		if (shards.empty())
 			return;
 		const MetadataPtr before = replace(shards);
-		/* A follower that needs a full copy serves its old rows until it learns that it is dead. */
-		context_.cluster->await_known(name_);
+		await_followers();
 		for (const auto &shard : shards)
 			drop_surplus(shard.first, before->shards.at(shard.first));
 		for (const auto &shard : shards)
@@ -294,6 +293,17 @@ private:
 			return true;
 		} catch (const shard::NotLeader &) {
 			return false;
+		}
+	}
+
+	/* A follower that needs a full copy serves its old rows until it learns that it is dead. The rows are restored by
+	 * now, so an error must not fail the recovery. */
+	void await_followers() const
+	{
+		try {
+			context_.cluster->await_known(name_);
+		} catch (const model::Error &error) {
+			spdlog::warn("{}: a peer may still serve the old points: {}", task_.subject(), error.what());
 		}
 	}
 
