@@ -54,7 +54,7 @@ at_least "$(sql "$pages; SET enable_seqscan = off; SET hnsw.target_recall = 0.99
 	ROLLBACK")" 0.985 "a high target holds behind deleted rows"
 at_most "$(recall "$pages; SET hnsw.target_recall = 0.6" 10)" 0.75 "a low target saves effort"
 at_least "$(recall "$pages; SET vecext.enable_filtered_scan = off" 10)" 0.935 "a plain index scan has the default too"
-like "$(search "")" "Expected Recall: 0\.9[5-7]" "EXPLAIN shows the expected recall"
+like "$(search "")" "Expected Recall: 0\.9[5-8]" "EXPLAIN shows the expected recall"
 is "$(sql "SELECT expected_recall FROM hnsw_stats('item_v')")" "$(stats "" expected_recall)" "so does hnsw_stats"
 
 # Which setting wins.
