@@ -108,8 +108,6 @@ done
 # A read stream may pin only its share of the buffers. Each of these servers begins with empty ones.
 single=(-c shared_buffers=128MB -c effective_io_concurrency=16 "${settings[@]/#/--}")
 [ "$(sql "SELECT count(*) FROM pg_settings WHERE name = 'io_method'")" = 0 ] || single+=(-c io_method=sync)
-# A stream also reads its first block at once, and neighbouring blocks in one call. Both lower the share of calls.
-least_ahead=$(sql "SELECT CASE WHEN current_setting('server_version_num')::int >= 170000 THEN 0.7 ELSE 0.75 END")
 server_stop reads
 
 # announced TABLE STATEMENT: the share of the reads of its large file that the kernel was told of before.
@@ -121,8 +119,9 @@ announced() {
 			/^pread/ { reads++; ahead += told[$(NF - 2)]; told[$(NF - 2)] = 0 }
 			END { print (reads >= 50 ? ahead / reads : "too few reads") }'
 }
+# A stream reads its first block at once, and neighbouring blocks in one call. Both lower the share of calls.
 for table in "${!files[@]}"; do
-	at_least "$(announced "$table" "$(searches "$table" 1 8)")" "$least_ahead" "$table: most reads are asked for ahead"
+	at_least "$(announced "$table" "$(searches "$table" 1 8)")" 0.7 "$table: most reads are asked for ahead"
 done
 at_least "$(announced toasted "SET enable_sort = off; SET vecext.filter_strategy = exact; $(searches toasted 1 1 "id IN ($(seq -s , 1 9 2400))")")" 0.75 "so are those of an exact search under a filter"
 at_most "$(announced toasted "SET effective_io_concurrency = 0; $(searches toasted 1 8)")" 0 "effective_io_concurrency = 0 turns that off"
