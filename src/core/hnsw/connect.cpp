@@ -2,7 +2,6 @@
 #include "core/hnsw/connect.h"
 
 #include <algorithm>
-#include <ranges>
 #include <span>
 #include <vector>
 
@@ -150,11 +149,11 @@ bool connect_long_nodes(GraphState &state, Linker &linker, uint32_t entry, uint3
 	return true;
 }
 
-auto ends_of_edges(const Level &level, uint32_t id)
+/* The result lies in `room`, which has LayerSearch::kMaxSlots places. */
+std::span<const uint32_t> ends_of_edges(const Level &level, uint32_t id, uint32_t *room)
 {
 	const NodeRecord record = level.record(id);
-	return std::span(record.ids(), record.header().slots_used) |
-		   std::views::filter([](uint32_t end) { return end != kNoNode; });
+	return {room, std::remove_copy(record.ids(), record.ids() + record.header().slots_used, room, kNoNode)};
 }
 
 /* An outlier chooses popular nodes, and their full lists drop it. Then only far nodes lead to it, and searches for it
@@ -164,24 +163,25 @@ bool connect_outliers(GraphState &state, Linker &linker, std::span<uint32_t> way
 {
 	constexpr uint32_t kNewWays = 3;
 	const Level &level = state.levels[0];
+	uint32_t own[LayerSearch::kMaxSlots], of_neighbour[LayerSearch::kMaxSlots];
 	std::ranges::fill(ways_in, 0);
 	for (uint32_t id = 0; id < level.count; id++) {
 		if (id % kCheckInterval == 0 && interrupts.check())
 			return false;
-		for (const uint32_t end : ends_of_edges(level, id))
+		for (const uint32_t end : ends_of_edges(level, id, own))
 			ways_in[end]++;
 	}
 	for (uint32_t id = 0; id < level.count; id++) {
 		if (id % kCheckInterval == 0 && interrupts.check())
 			return false;
-		auto neighbours = ends_of_edges(level, id);
-		if (neighbours.empty() || 2 * ways_in[id] > std::ranges::distance(neighbours) ||
+		const std::span<const uint32_t> neighbours = ends_of_edges(level, id, own);
+		if (neighbours.empty() || ways_in[id] > neighbours.size() / 2 ||
 			!is_nearness_mutual(state.distance, state.value(0, id), state.value(0, neighbours.front())))
 			continue;
 		linker.look_around(0, id);
 		for (uint32_t added = 0; const uint32_t from : neighbours) {
-			auto ends = ends_of_edges(level, from);
-			if (std::ranges::distance(ends) + kSlotsLeftFree < level.layout->slots && std::ranges::count(ends, id) == 0)
+			const std::span<const uint32_t> ends = ends_of_edges(level, from, of_neighbour);
+			if (ends.size() + kSlotsLeftFree < level.layout->slots && std::ranges::count(ends, id) == 0)
 				added += linker.lead_edge(0, from, id, nullptr) ? 1 : 0;
 			if (added == kNewWays)
 				break;
