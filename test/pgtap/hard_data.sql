@@ -182,16 +182,31 @@ SET hnsw.ef_search = 40;
 SELECT cmp_ok(codes_scored(array_fill(-1, '{128}')::vector), '<', 1500::bigint, 'nor does a search with a fixed effort');
 RESET hnsw.ef_search;
 
--- Each query has had 30 rows near it. They lead to each other, and hide that the other rows are all far.
+-- Each query has 30 rows near it that it must not return. They lead to each other, and hide that the other rows are all far.
 CREATE TABLE bereft AS SELECT id, v - array_fill(3, '{128}')::vector AS q FROM mixture WHERE id % 300 = 0;
 CREATE TABLE former AS SELECT id, v::vector(128) FROM positive UNION ALL SELECT -id, (q + noise(0.3))::vector(128) FROM bereft, generate_series(1, 30);
 CREATE INDEX former_v ON former USING hnsw (v vector_ip_ops);
+ANALYZE former;
 DO $$BEGIN PERFORM hnsw_prewarm('former_v'); END$$;
+CREATE FUNCTION looks_behind(name text, condition text) RETURNS SETOF text LANGUAGE plpgsql SET hnsw.use_copy = on AS $$
+DECLARE
+	recall numeric;
+BEGIN
+	FOR use_copy IN 0..1 LOOP
+		PERFORM set_config('hnsw.use_copy', use_copy::text, true);
+		EXECUTE format('SELECT avg((SELECT count(*) FROM ((SELECT id FROM former %1$s) INTERSECT (SELECT id FROM positive %1$s)) s)) / 10 FROM bereft',
+			format('WHERE %s ORDER BY v <#> q LIMIT 10', condition)) INTO recall;
+		RETURN NEXT cmp_ok(recall, '>=', 0.95, format('queries against the rows, behind %s, %s', name, (ARRAY['on pages', 'with a copy'])[use_copy + 1]));
+	END LOOP;
+END $$;
+SELECT looks_behind('rejected ones', 'id > 0');
+BEGIN;
 DELETE FROM former WHERE id < 0;
-SELECT cmp_ok(avg((SELECT count(*) FROM (
-	(SELECT id FROM former ORDER BY v <#> q LIMIT 10) INTERSECT
-	(SELECT id FROM positive ORDER BY v <#> q LIMIT 10)) s)) / 10, '>=', 0.95, 'queries against the rows, behind deleted ones')
-FROM bereft;
+SELECT looks_behind('invisible ones', 'true');
+SELECT looks_behind('invisible ones, under a filter', 'id % 3 <> 0');
+COMMIT;
+SELECT looks_behind('dead ones', 'true');
+SELECT looks_behind('dead ones, under a filter', 'id % 2 = 0');
 DROP TABLE former, bereft;
 
 -- On pages, these take a filtered walk.

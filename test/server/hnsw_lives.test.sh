@@ -22,6 +22,8 @@ seeds+=" hnsw:53 hnsw:260"
 seeds+=" inverted:5003 hnsw:70073"
 # In 81015, VACUUM repairs short rows beside long ones, which win all searches.
 seeds+=" hnsw:81015"
+# In 45, deleted rows hide that a filtered query points away from the rows.
+seeds+=" 45"
 if in_long_run "fresh lives, with large tables, real embeddings and targets of recall"; then
 	seeds=$(seq -s ' ' "${SEED:-1}" $((${SEED:-1} + $(scaled 6) - 1))) long=(--long)
 	for seed in $(seq "${SEED:-1}" $((${SEED:-1} + $(scaled 2) - 1))); do seeds+=" hnsw:$seed inverted:$seed"; done

@@ -104,7 +104,7 @@ bool CopyWalk::begin(IndexSearch *search)
 	const uint32 known = rows.size();
 	if (!run_round(*open.copy, promised_ef(search->progress)))
 		return false;
-	scans_codes_ = needs_scan_of_copy(search, graph, walk_.measured(), -kNoRange);
+	scans_codes_ = needs_scan(graph, kLeastRank);
 	if (!scans_codes_ && !(far_query_needs_more(*search) && may_be_far() &&
 						   is_far_query(search, nearest_nodes({rows.begin() + known, rows.end()}))))
 		return true;
@@ -146,11 +146,22 @@ bool CopyWalk::resume(const candidates::Demand &demand)
 		{promised_ef(search_->progress), demand.k * demand.look_ahead, ef_behind_dead_rows(search_->aim, dead)});
 	if (!run_round(*copy, ef))
 		return false;
-	/* Dead nodes were the nearest, so the first test has not seen those that matter now. */
-	if (scans_codes_ || dead <= kLeastRank || !may_have_unpopular_nodes(*search_))
+	if (scans_codes_)
 		return true;
-	scans_codes_ = needs_scan_of_copy(search_, copy->graph, walk_.measured(), bound_at_rank(rank_ - kLeastRank));
+	/* If the nearest nodes were dead, the first test has not seen those that matter now. */
+	scans_codes_ = needs_scan(copy->graph, dead > kLeastRank ? rank_ : 0);
 	return !scans_codes_ || run_round(*copy, ef);
+}
+
+/* The nearest live nodes end at that rank. With 0, they are not tested again. */
+bool CopyWalk::needs_scan(const packed::Graph &graph, uint32 nearest_rank)
+{
+	const auto up_to = [&](uint32 rank) {
+		const auto least = [](const packed::Measured &node) { return node.bounds.least; };
+		return rank > 0 ? nodes_up_to_rank(walk_.measured(), least, &packed::Measured::node, rank) : NearestNodes{};
+	};
+	return may_have_unpopular_nodes(*search_) &&
+		   needs_scan_of_copy(search_, graph, {up_to(nearest_rank), up_to(rank_)});
 }
 
 bool CopyWalk::walk_to_rank(uint32 rank)

@@ -40,6 +40,7 @@ private:
 	static float score_on_page(void *state, uint32 node, uint32 next);
 	static float peek_on_page(void *state, uint32 node);
 	bool may_be_far();
+	bool needs_scan(const packed::Graph &graph, uint32 nearest_rank);
 	bool run_round(const SharedCopy &copy, uint32 ef);
 	GraphWay settle(const SharedCopy &copy, uint32 ef);
 	void enter_by_codes(const packed::Graph &graph, const packed::EndRule &rule);

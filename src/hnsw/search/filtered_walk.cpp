@@ -125,8 +125,10 @@ private:
 			for (int i = 0; header.state == NodeState::kLive && header.level == 0 && i < header.row_count; i++)
 				if (is_wanted(search_->reader, header, i, pending_))
 					matches += accept_row(header.rows[i], distance);
-			if (matches > 0)
+			if (matches > 0) {
 				search_->sample.met.add(id);
+				matches_.push_back({distance, id});
+			}
 			return matches;
 		};
 	}
@@ -208,6 +210,16 @@ private:
 		return !walk.is_spent();
 	}
 
+	/* A narrow range may have too few matches to tell. */
+	bool needs_scan()
+	{
+		if (!may_have_unpopular_nodes(*search_))
+			return false;
+		const NearestNodes last = nodes_up_to_rank(matches_, &Candidate::distance, &Candidate::id, request_.k);
+		return needs_scan_of_pages(search_,
+								   {nearest_, last.count < kLeastRank && nearest_.count > 0 ? nearest_ : last});
+	}
+
 	void walk(uint32 candidate_count)
 	{
 		IndexReader &reader = search_->reader;
@@ -216,6 +228,7 @@ private:
 			request_.matches_are_dense ? WalkThrough::kMatchesAndFarther : WalkThrough::kMatchesAndNext;
 		rows_->clear();
 		nearest_ = {};
+		matches_.init(arena, 0);
 		estimated_range_ = range_of_estimates(search_, request_.range);
 		layer_ = {};
 		layer_.init(arena, reader.handle->layouts[0], request_.ef, is_among ? request_.ef_of_matches : candidate_count,
@@ -229,7 +242,7 @@ private:
 		} else {
 			search_from_top(reader, search_->query, search_->layer, top, walk_from, this);
 		}
-		if (has_ended_ && needs_scan_of_pages(search_, nearest_))
+		if (has_ended_ && needs_scan())
 			has_ended_ = visit_live_nodes(reader, judge_nodes, this);
 		publish_counters(search_, layer_.counters);
 		publish_counters(search_, search_->layer.counters); /* of the descent */
@@ -257,9 +270,10 @@ private:
 	ArenaVector<uint64> pending_; /* sorted keys of the pending rows that were measured */
 	FilteredLayerSearch layer_ = {};
 	NearestNodes nearest_;
-	float estimated_range_ = 0; /* the range for estimates by nodes' codes, which err */
-	double squared_errors_ = 0; /* of the estimates of the rows */
-	bool has_ended_ = true;     /* by itself */
+	ArenaVector<Candidate> matches_; /* nodes with a row that has passed */
+	float estimated_range_ = 0;      /* the range for estimates by nodes' codes, which err */
+	double squared_errors_ = 0;      /* of the estimates of the rows */
+	bool has_ended_ = true;          /* by itself */
 };
 
 } /* namespace */

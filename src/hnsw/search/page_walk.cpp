@@ -185,8 +185,8 @@ bool has_missed_any(const WideEntries &entries, std::span<const FoundRow> rows, 
 	return false;
 }
 
-/* True if it has swept. The first beam with enough live nodes decides. A wider one adds only the rows at its edge,
- * which tell nothing of the nearest. */
+/* True if it has swept. The first beam with enough live nodes has the nearest. A wider one adds only the rows at its
+ * edge. */
 bool sweep_for_unpopular_nodes(IndexSearch *search, std::span<const FoundRow> new_rows)
 {
 	ScanProgress &progress = search->progress;
@@ -194,9 +194,12 @@ bool sweep_for_unpopular_nodes(IndexSearch *search, std::span<const FoundRow> ne
 		return false;
 	const NearestNodes nearest = progress.knows_nearest ? NearestNodes{} : nearest_nodes(new_rows);
 	progress.knows_nearest |= nearest.count == kLeastRank;
-	if (!needs_scan_of_pages(search, nearest))
+	const FoundRows &found = search->found;
+	const uint64 trusted = rows_up_to_rank(found, progress.wants.trusted_rank);
+	if (!needs_scan_of_pages(search,
+							 {nearest, nodes_up_to_rank(found.rows, &FoundRow::distance, &FoundRow::node, trusted)}))
 		return false;
-	sweep(search, distance_at_rank(search->found.rows, &FoundRow::likely_most,
+	sweep(search, distance_at_rank(found.rows, &FoundRow::likely_most,
 								   std::max(progress.wants.ef, progress.wants.trusted_rank)));
 	return true;
 }

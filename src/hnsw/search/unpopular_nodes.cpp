@@ -74,17 +74,17 @@ bool are_usual_rows_beyond(IndexSearch *search, float distance)
 	return -terms.dot > std::max(distance, -kCosineAgainst * std::sqrt(terms.norm_a) * std::sqrt(terms.norm_b));
 }
 
-/* Whether the best products are negative, or much nearer to zero than a usual one. Then any short row beats nearly all
- * others, and nothing near the walk tells whether there is one. But rows at a small angle are a topic of the query. */
-bool points_away(IndexSearch *search, const NearestNodes &nearest)
+/* Whether the last wanted products are negative, or much nearer to zero than a usual one. Then any short row beats
+ * them, and nothing near the walk tells whether there is one. But rows at a small angle are a topic of the query. */
+bool points_away(IndexSearch *search, const NearestNodes &last)
 {
 	constexpr float kCosineOfTopic = 0.35F;
-	if (nearest.count == 0 || options_of(search->reader.index).normalized)
+	if (last.count == 0 || options_of(search->reader.index).normalized)
 		return false;
-	const float last_product = -nearest.nodes[nearest.count - 1].distance;
+	const float last_product = -last.nodes[last.count - 1].distance;
 	if (last_product >= 0 && !are_usual_rows_beyond(search, 2 * last_product))
 		return false;
-	const NearestValues values = examine_values(search, nearest);
+	const NearestValues values = examine_values(search, last);
 	return !values.have_one_length && (last_product < 0 || values.mean_cosine < kCosineOfTopic);
 }
 
@@ -98,11 +98,10 @@ bool may_have_unpopular_nodes(const IndexSearch &search)
 		   aims_at_recall(search) && search.query.examples == nullptr && search.meta.state.node_count > kFewNodes;
 }
 
-bool needs_scan_of_pages(IndexSearch *search, const NearestNodes &nearest)
+bool needs_scan_of_pages(IndexSearch *search, const NodesToTest &nodes)
 {
 	constexpr BlockNumber kMostBlocksByDefault = 16384;
-	if (!may_have_unpopular_nodes(*search))
-		return false;
+	Assert(may_have_unpopular_nodes(*search));
 	const auto copy_ends = [&](uint32 node, uint32 *ends) {
 		const uint32 *last = ends;
 		search->reader.graph.visit(node, [&](ConstNodeRecord record) {
@@ -111,19 +110,18 @@ bool needs_scan_of_pages(IndexSearch *search, const NearestNodes &nearest)
 		return static_cast<uint32>(last - ends);
 	};
 	bool &is_needed = search->has_unpopular_answer;
-	is_needed = is_needed || points_away(search, nearest) ||
-				(have_one_way_edges(nearest, copy_ends) && is_far_query(search, nearest));
+	is_needed = is_needed || points_away(search, nodes.last) ||
+				(have_one_way_edges(nodes.nearest, copy_ends) && is_far_query(search, nodes.nearest));
 	return is_needed &&
 		   (search->aim.target.is_explicit || RelationGetNumberOfBlocks(search->reader.index) <= kMostBlocksByDefault);
 }
 
 /* A list that changes meanwhile only disturbs the sample. */
-bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, std::span<const packed::Measured> measured,
-						float beyond)
+bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, const NodesToTest &nodes)
 {
 	constexpr uint64 kMostNodesByDefault = 1000000;
-	if (!may_have_unpopular_nodes(*search) ||
-		(!search->aim.target.is_explicit && search->meta.state.node_count > kMostNodesByDefault))
+	Assert(may_have_unpopular_nodes(*search));
+	if (!search->aim.target.is_explicit && search->meta.state.node_count > kMostNodesByDefault)
 		return false;
 	const auto copy_ends = [&](uint32 record, uint32 *ends) {
 		if (record == packed::kNoRecord || record >= graph.shape.records)
@@ -133,15 +131,11 @@ bool needs_scan_of_copy(IndexSearch *search, const packed::Graph &graph, std::sp
 		const uint32 used = std::min<uint32>(head.slots_used, graph.shape.slots());
 		return static_cast<uint32>(std::remove_copy(targets, targets + used, ends, packed::kNoRecord) - ends);
 	};
-	NearestNodes nearest;
-	for (const packed::Measured &node : measured)
-		if (node.bounds.most > beyond)
-			nearest.offer(node.bounds.least, node.node);
-	NearestNodes records = nearest;
+	NearestNodes records = nodes.nearest;
 	for (Candidate &record : std::span(records.nodes, records.count))
 		record.id = graph.record_of(record.id);
-	search->has_unpopular_answer =
-		points_away(search, nearest) || (have_one_way_edges(records, copy_ends) && is_far_query(search, nearest));
+	search->has_unpopular_answer = points_away(search, nodes.last) ||
+								   (have_one_way_edges(records, copy_ends) && is_far_query(search, nodes.nearest));
 	return search->has_unpopular_answer;
 }
 

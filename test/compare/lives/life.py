@@ -52,7 +52,8 @@ class Life:
         events = [self.insert, self.update_vectors, self.update_often, self.delete_anywhere, self.delete_oldest]
         events += [self.delete_region, self.vacuum, self.vacuum, self.restart, self.crash]
         drawn = [events[i] for i in self.random.permutation(len(events))[:6]]
-        return [self.create, *[self.insert] * (self.built_with < 0.5), *drawn]
+        opposite = [self.turn_groups_around, self.delete_disturbed] * (self.metric == "ip")
+        return [self.create, *[self.insert] * (self.built_with < 0.5), *drawn, *opposite]
 
     def connect(self) -> None:
         self.connection = psycopg.connect(autocommit=True, prepare_threshold=None)
@@ -181,6 +182,20 @@ class Life:
         regions = np.argsort(self.distances(self.values[centres]), kind="stable")[:, :150]
         self.disturbed = regions[:, ::8].ravel()
         self.delete(regions.ravel())
+
+    def turn_groups_around(self) -> None:
+        """A few small topics move to the other side of the origin. All other rows are far from their queries."""
+        groups = np.array_split(self.sample(self.is_live & ~self.vectors.is_outlier, 200), 8)
+        mean = self.values[self.is_live].mean(axis=0)
+        for ids in groups:
+            self.values[ids] = self.values[ids[0]] + 0.1 * (self.values[ids] - mean) - 4 * mean
+        self.disturbed = self.random.permutation(np.concatenate(groups))
+        self.update(self.disturbed, self.values[self.disturbed])
+        self.merge()
+
+    def delete_disturbed(self) -> None:
+        self.begin_snapshot()
+        self.delete(self.disturbed)
 
     def vacuum(self) -> None:
         self.run("VACUUM (ANALYZE) items")

@@ -125,15 +125,20 @@ def figures_of_stage(life: Life) -> Iterator[Figure]:
         yield from recall(life, "under a snapshot, queries like the rows", few)
         if life.metric != "l2":
             yield from recall(life, "under a snapshot, queries unlike the rows", unlike_rows(few))
+        if len(life.disturbed):
+            yield from recall(life, "under a snapshot, queries near changed rows", near_disturbance(life, few))
         life.end_snapshot()
-    yield from recall(life, "queries like the rows", queries, life.random.choice([10, 20, 40]))
+    limit = life.random.choice([10, 20, 40])
+    yield from recall(life, "queries like the rows", queries, limit)
     yield from recall(life, f"WHERE {where[0]}", few, where=where)
     if life.metric != "l2":
         yield from recall(life, "queries unlike the rows", unlike_rows(few))
     if life.metric == "ip":
         yield from recall(life, "queries against the rows", against_rows(life, few))
     if len(life.disturbed):
-        yield from recall(life, "queries near changed rows", near_disturbance(life, few))
+        near = near_disturbance(life, few)
+        yield from recall(life, "queries near changed rows", near, limit)
+        yield from recall(life, f"queries near changed rows, WHERE {where[0]}", near, where=where)
     if lowers_effort(life):
         life.run(f"RESET {life.method}.target_recall")
     is_outlier = life.vectors.is_outlier
