@@ -183,7 +183,8 @@ SELECT cmp_ok(codes_scored(array_fill(-1, '{128}')::vector), '<', 1500::bigint, 
 RESET hnsw.ef_search;
 
 -- Each query has 30 rows near it that it must not return. They lead to each other, and hide that the other rows are all far.
-CREATE TABLE bereft AS SELECT id, v - array_fill(3, '{128}')::vector AS q FROM mixture WHERE id % 300 = 0;
+CREATE TABLE bereft AS SELECT id, q, (SELECT v <#> q FROM positive ORDER BY 1 OFFSET 10 LIMIT 1) AS bound
+FROM (SELECT id, v - array_fill(3, '{128}')::vector FROM mixture WHERE id % 300 = 0) s (id, q);
 CREATE TABLE former AS SELECT id, v::vector(128) FROM positive UNION ALL SELECT -id, (q + noise(0.3))::vector(128) FROM bereft, generate_series(1, 30);
 CREATE INDEX former_v ON former USING hnsw (v vector_ip_ops);
 ANALYZE former;
@@ -200,6 +201,7 @@ BEGIN
 	END LOOP;
 END $$;
 SELECT looks_behind('rejected ones', 'id > 0');
+SELECT looks_behind('rejected ones, in a range', 'id > 0 AND v <#> q < bound');
 BEGIN;
 DELETE FROM former WHERE id < 0;
 SELECT looks_behind('invisible ones', 'true');

@@ -122,6 +122,8 @@ private:
 			uint32 matches = 0;
 			if (!request_.is_among_matches)
 				nearest_.offer(distance, id);
+			if (distance > estimated_range_)
+				beyond_range_.offer(distance, id);
 			for (int i = 0; header.state == NodeState::kLive && header.level == 0 && i < header.row_count; i++)
 				if (is_wanted(search_->reader, header, i, pending_))
 					matches += accept_row(header.rows[i], distance);
@@ -210,14 +212,15 @@ private:
 		return !walk.is_spent();
 	}
 
-	/* A narrow range may have too few matches to tell. */
+	/* The answer ends at the last wanted match, or at the end of the range. */
 	bool needs_scan()
 	{
 		if (!may_have_unpopular_nodes(*search_))
 			return false;
+		for (const Candidate &node : std::span(beyond_range_.nodes, beyond_range_.count))
+			matches_.push_back(node);
 		const NearestNodes last = nodes_up_to_rank(matches_, &Candidate::distance, &Candidate::id, request_.k);
-		return needs_scan_of_pages(search_,
-								   {nearest_, last.count < kLeastRank && nearest_.count > 0 ? nearest_ : last});
+		return needs_scan_of_pages(search_, {nearest_, last});
 	}
 
 	void walk(uint32 candidate_count)
@@ -227,7 +230,7 @@ private:
 		const WalkThrough among =
 			request_.matches_are_dense ? WalkThrough::kMatchesAndFarther : WalkThrough::kMatchesAndNext;
 		rows_->clear();
-		nearest_ = {};
+		nearest_ = beyond_range_ = {};
 		matches_.init(arena, 0);
 		estimated_range_ = range_of_estimates(search_, request_.range);
 		layer_ = {};
@@ -269,7 +272,7 @@ private:
 	ArenaVector<candidates::Candidate> *rows_ = nullptr;
 	ArenaVector<uint64> pending_; /* sorted keys of the pending rows that were measured */
 	FilteredLayerSearch layer_ = {};
-	NearestNodes nearest_;
+	NearestNodes nearest_, beyond_range_;
 	ArenaVector<Candidate> matches_; /* nodes with a row that has passed */
 	float estimated_range_ = 0;      /* the range for estimates by nodes' codes, which err */
 	double squared_errors_ = 0;      /* of the estimates of the rows */
