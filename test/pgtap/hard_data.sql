@@ -311,6 +311,25 @@ CREATE TABLE ask AS SELECT v + noise(0.5) AS q FROM item WHERE id % 97 = 0;
 CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops);
 SELECT cmp_ok(buffers('TABLE ask', NULL, false)::numeric / buffers('TABLE ask', 40, false), '<', 2.5, 'a query beside near copies walks once');
 
+-- The topic of each query fails the filter, or is deleted. The other topics are all about equally far.
+DO 'BEGIN PERFORM setseed(0.3); END';
+DROP TABLE item, ask;
+CREATE TABLE topic AS SELECT t, noise(1) AS centre FROM generate_series(1, 12) t;
+CREATE TABLE item AS SELECT row_number() OVER (ORDER BY n, t) AS id, t, (centre + noise(0.5))::vector(128) AS v FROM topic, generate_series(1, 1700) n;
+CREATE TABLE ask AS SELECT q, ARRAY(SELECT id FROM item WHERE t <> 1 ORDER BY v <-> q LIMIT 10) AS best
+FROM (SELECT centre + noise(0.5) FROM topic, generate_series(1, 20) WHERE t = 1) s (q);
+CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops);
+ANALYZE item;
+SET hnsw.use_copy = off;
+SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.9, 'a filter that excludes the topic of the query, on pages')
+FROM ask, LATERAL (SELECT id FROM item WHERE t <> 1 ORDER BY v <-> q LIMIT 10) s;
+BEGIN;
+DELETE FROM item WHERE t = 1;
+SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.9, 'a deleted topic, on pages')
+FROM ask, LATERAL (SELECT id FROM item ORDER BY v <-> q LIMIT 10) s;
+ROLLBACK;
+RESET hnsw.use_copy;
+
 CREATE TABLE drift AS SELECT id, ARRAY(SELECT random() - 0.5 + id / 3000.0 FROM generate_series(1, 16))::vector(16) AS v
 FROM generate_series(1, 4000) id;
 CREATE INDEX drift_v ON drift USING hnsw (v vector_ip_ops) WITH (m = 4);

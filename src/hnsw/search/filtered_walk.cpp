@@ -75,9 +75,11 @@ public:
 	candidates::BatchEnd next_batch(const candidates::Demand &, ArenaVector<candidates::Candidate> &batch) override
 	{
 		rows_ = &batch;
-		walk(request_.candidate_count);
+		walk(wanted_matches());
+		if (has_ended_ && learns_of_far_matches())
+			walk(wanted_matches());
 		if (has_ended_ && blur_unordered_matches())
-			walk(request_.candidate_count * kTightGroupWidening);
+			walk(std::max(request_.candidate_count * kTightGroupWidening, wanted_matches()));
 		if (!has_ended_)
 			return {.quota = 0, .stop = candidates::Stop::kOverBudget};
 		/* It cannot find rows that the graph does not lead to. A range may miss those. */
@@ -212,6 +214,35 @@ private:
 		return !walk.is_spent();
 	}
 
+	/* Far matches need the beam of a hard query beyond the nodes that fail, which may fill the whole region of the
+	 * query. Under a selective filter, the walk goes that far anyway. */
+	uint32 matches_from_afar() const
+	{
+		if (request_.is_among_matches || !aims_at_recall(*search_))
+			return 0;
+		return static_cast<uint32>(kNodesPerEf * ef_for_hard_queries(search_->aim.target.recall) *
+								   request_.table_share);
+	}
+
+	uint32 wanted_matches() const
+	{
+		return request_.candidate_count + (search_->has_far_matches ? matches_from_afar() : 0);
+	}
+
+	/* True only once in a query. A second walk repays only if it looks for twice the matches. */
+	bool learns_of_far_matches()
+	{
+		if (search_->has_far_matches || search_->has_unpopular_answer ||
+			matches_from_afar() <= request_.candidate_count || rows_->size() < request_.candidate_count)
+			return false;
+		return search_->has_far_matches = is_far_query(search_, matches_up_to_rank(kLeastRank));
+	}
+
+	NearestNodes matches_up_to_rank(uint32 rank) const
+	{
+		return nodes_up_to_rank(matches_, &Candidate::distance, &Candidate::id, rank);
+	}
+
 	/* The answer ends at the last wanted match, or at the end of the range. */
 	bool needs_scan()
 	{
@@ -219,8 +250,7 @@ private:
 			return false;
 		for (const Candidate &node : std::span(beyond_range_.nodes, beyond_range_.count))
 			matches_.push_back(node);
-		const NearestNodes last = nodes_up_to_rank(matches_, &Candidate::distance, &Candidate::id, request_.k);
-		return needs_scan_of_pages(search_, {nearest_, last});
+		return needs_scan_of_pages(search_, {nearest_, matches_up_to_rank(request_.k)});
 	}
 
 	void walk(uint32 candidate_count)

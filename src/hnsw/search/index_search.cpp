@@ -107,7 +107,8 @@ void begin_query(IndexSearch *search, const GraphQuery &query)
 	search->meta = read_meta(reader.index);
 	hold_handle(reader, search->meta);
 	search->way = GraphWay::kOtherSearch;
-	search->is_described = search->has_full_copy = search->is_counted = search->has_unpopular_answer = false;
+	search->is_described = search->has_full_copy = search->is_counted = false;
+	search->has_unpopular_answer = search->has_far_matches = false;
 	search->stats_before = *search->stats;
 	search->sample = {};
 }

@@ -45,6 +45,7 @@ struct IndexSearch {
 	bool has_full_copy;
 	bool is_counted;
 	bool has_unpopular_answer; /* unpopular_nodes.h */
+	bool has_far_matches;      /* a filtered walk has found its matches far from the query */
 	candidates::SearchStats stats_before;
 	NodeSample sample;
 

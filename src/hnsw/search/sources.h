@@ -119,6 +119,7 @@ struct WalkRequest {
 	bool is_among_matches = false;  /* it starts from the matches that were met, and from random ones */
 	bool matches_are_dense = false; /* such a walk hardly needs other nodes */
 	uint32 ef_of_matches = 0;       /* of such a walk */
+	double table_share = 1;         /* of all rows that pass the filter, however few do near the query */
 	float range = kNoRange;
 };
 

@@ -273,6 +273,7 @@ Stop GraphMethod::walk_pages(double share)
 {
 	hnsw::WalkRequest request = walk_for(share);
 	request.is_among_matches = search_.strategy == Strategy::kAmong;
+	request.table_share = is_filtered() ? search_.race->chooser.share() : 1;
 	request.range = coverage_.range;
 	for (double last = HUGE_VAL;; request.candidate_count = std::min(kDeeper * request.candidate_count, kMaxSought)) {
 		const Stop stop =

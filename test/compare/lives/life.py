@@ -52,8 +52,8 @@ class Life:
         events = [self.insert, self.update_vectors, self.update_often, self.delete_anywhere, self.delete_oldest]
         events += [self.delete_region, self.vacuum, self.vacuum, self.restart, self.crash]
         drawn = [events[i] for i in self.random.permutation(len(events))[:6]]
-        opposite = [self.turn_groups_around, self.delete_disturbed] * (self.metric == "ip")
-        return [self.create, *[self.insert] * (self.built_with < 0.5), *drawn, *opposite]
+        last = [self.turn_groups_around, self.delete_disturbed] if self.metric == "ip" else [self.delete_topic]
+        return [self.create, *[self.insert] * (self.built_with < 0.5), *drawn, *last]
 
     def connect(self) -> None:
         self.connection = psycopg.connect(autocommit=True, prepare_threshold=None)
@@ -182,6 +182,12 @@ class Life:
         regions = np.argsort(self.distances(self.values[centres]), kind="stable")[:, :150]
         self.disturbed = regions[:, ::8].ravel()
         self.delete(regions.ravel())
+
+    def delete_topic(self) -> None:
+        """The next rows are far from its queries, and lie in several other topics."""
+        centre = self.values[self.sample(self.is_live & ~self.vectors.is_outlier, 1)]
+        self.disturbed = self.random.permutation(np.argsort(self.distances(centre)[0], kind="stable")[:600])
+        self.delete_disturbed()
 
     def turn_groups_around(self) -> None:
         """A few small topics move to the other side of the origin. All other rows are far from their queries."""
