@@ -323,6 +323,8 @@ ANALYZE item;
 SET hnsw.use_copy = off;
 SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.9, 'a filter that excludes the topic of the query, on pages')
 FROM ask, LATERAL (SELECT id FROM item WHERE t <> 1 ORDER BY v <-> q LIMIT 10) s;
+SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.9, 'the same by examples')
+FROM ask, LATERAL (SELECT id FROM item WHERE t <> 1 ORDER BY v <-> vecquery_best_score(ARRAY[q], '{}') LIMIT 10) s;
 BEGIN;
 DELETE FROM item WHERE t = 1;
 SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.9, 'a deleted topic, on pages')

@@ -235,7 +235,16 @@ private:
 		if (search_->has_far_matches || search_->has_unpopular_answer ||
 			matches_from_afar() <= request_.candidate_count || rows_->size() < request_.candidate_count)
 			return false;
-		return search_->has_far_matches = is_far_query(search_, matches_up_to_rank(kLeastRank));
+		return search_->has_far_matches = are_far(matches_up_to_rank(kLeastRank));
+	}
+
+	/* A score by examples cannot be compared with the length of an edge. Its matches count as far if none of the
+	 * nearest nodes is among them. */
+	bool are_far(const NearestNodes &matches)
+	{
+		if (search_->query.examples == nullptr)
+			return is_far_query(search_, matches);
+		return matches.count > 0 && matches.nodes[0].distance > nearest_.nodes[nearest_.count - 1].distance;
 	}
 
 	NearestNodes matches_up_to_rank(uint32 rank) const
