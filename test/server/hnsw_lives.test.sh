@@ -46,6 +46,8 @@ if in_long_run "fresh lives, with large tables, real embeddings and targets of r
 	seeds+=" 130153 2701037 2701076 131027 131032"
 	# In 131033 and 135026, the lists of a build drop outliers. In 135027, a high target meets dead rows in the copy.
 	seeds+=" 131033 135026 135027"
+	# In 133028, filtered walks begin among zero vectors.
+	seeds+=" 133028"
 	require_embeddings
 fi
 read -ra lives <<<"${LIVES:-$seeds}"

@@ -125,6 +125,7 @@ struct FilteredLayerSearch {
 	float range;               /* infinite: there is none */
 	NearestDistances beyond;   /* the range */
 	uint32_t within;           /* nodes met */
+	float nearest;             /* of any node */
 	float nearest_match;       /* infinite: there was none yet */
 	WalkThrough through;
 	MetNode met[kTogether];
@@ -151,7 +152,7 @@ struct FilteredLayerSearch {
 		range = distance_range;
 		beyond.init(arena, ef);
 		within = 0;
-		nearest_match = std::numeric_limits<float>::infinity();
+		nearest = nearest_match = std::numeric_limits<float>::infinity();
 		through = walk_through;
 		partial = arena.allocate<float>(LayerSearch::kMaxSlots);
 		ids = arena.allocate<uint32_t>(LayerSearch::kMaxSlots);
@@ -174,10 +175,13 @@ struct FilteredLayerSearch {
 		const bool next_to_match = through != WalkThrough::kMatchesAndFarther || distance >= nearest_match;
 		return through == WalkThrough::kAllNodes || matches || (next_to_match && astray < kMostAstray);
 	}
-	/* Takes note of a node of any kind. */
+	/* Takes note of a node of any kind. Copies of the nearest one take no places, or a walk that begins among many of
+	 * them could never leave. */
 	void meet(float distance)
 	{
-		any.offer(distance);
+		if (distance != nearest)
+			any.offer(distance);
+		nearest = std::min(nearest, distance);
 		if (distance > range)
 			beyond.offer(distance);
 		else if (++within % kWithinPerBeyond == 0)
