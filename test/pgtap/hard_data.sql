@@ -331,17 +331,17 @@ SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.9, 'a deleted topic, on pages
 FROM ask, LATERAL (SELECT id FROM item ORDER BY v <-> q LIMIT 10) s;
 ROLLBACK;
 
--- Zero vectors are nearer to a query than all other topics, so many descents end among them.
+-- Copies of two short vectors are nearer to a query than all other topics, so many descents end among them.
 DROP TABLE item, ask;
-CREATE TABLE item AS WITH topic AS (SELECT noise(1) AS centre FROM generate_series(1, 100))
-SELECT row_number() OVER (ORDER BY n) AS id, (CASE WHEN n % 3 = 0 THEN array_fill(0, '{128}')::vector ELSE centre + noise(0.5) END)::vector(128) AS v
-FROM topic, generate_series(1, 90) n;
+CREATE TABLE item AS WITH topic AS (SELECT noise(1) AS centre FROM generate_series(1, 100)), short AS (SELECT noise(0.05) AS v)
+SELECT row_number() OVER (ORDER BY n) AS id, (CASE n % 6 WHEN 0 THEN v - v WHEN 3 THEN v ELSE centre + noise(0.5) END)::vector(128) AS v
+FROM short, topic, generate_series(1, 90) n;
 CREATE TABLE ask AS SELECT q, ARRAY(SELECT id FROM item WHERE id % 7 = 0 ORDER BY v <-> q LIMIT 3) AS best
 FROM (SELECT v + noise(0.2) FROM item WHERE id <= 100) s (q);
 CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops);
 ANALYZE item;
 SET vecext.filter_strategy = lazy;
-SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.95, 'a filtered walk leaves a chain of equal vectors')
+SELECT cmp_ok(avg((id = ANY (best))::int), '>=', 0.95, 'a filtered walk leaves groups of equal vectors')
 FROM ask, LATERAL (SELECT id FROM item WHERE id % 7 = 0 ORDER BY v <-> q LIMIT 3) s;
 RESET vecext.filter_strategy;
 RESET hnsw.use_copy;

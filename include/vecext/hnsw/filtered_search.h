@@ -34,6 +34,8 @@
  */
 #pragma once
 
+#include <utility>
+
 #include "vecext/hnsw/search.h"
 
 namespace vecext::hnsw {
@@ -126,6 +128,7 @@ struct FilteredLayerSearch {
 	NearestDistances beyond;   /* the range */
 	uint32_t within;           /* nodes met */
 	float nearest;             /* of any node */
+	float last_twin;           /* the distance of the last node that had as few edges as a twin */
 	float nearest_match;       /* infinite: there was none yet */
 	WalkThrough through;
 	MetNode met[kTogether];
@@ -152,7 +155,7 @@ struct FilteredLayerSearch {
 		range = distance_range;
 		beyond.init(arena, ef);
 		within = 0;
-		nearest = nearest_match = std::numeric_limits<float>::infinity();
+		nearest = last_twin = nearest_match = std::numeric_limits<float>::infinity();
 		through = walk_through;
 		partial = arena.allocate<float>(LayerSearch::kMaxSlots);
 		ids = arena.allocate<uint32_t>(LayerSearch::kMaxSlots);
@@ -175,11 +178,12 @@ struct FilteredLayerSearch {
 		const bool next_to_match = through != WalkThrough::kMatchesAndFarther || distance >= nearest_match;
 		return through == WalkThrough::kAllNodes || matches || (next_to_match && astray < kMostAstray);
 	}
-	/* Takes note of a node of any kind. Copies of the nearest one take no places, or a walk that begins among many of
-	 * them could never leave. */
-	void meet(float distance)
+	/* Takes note of a node of any kind. Twins and ties with the nearest node take no places, or a walk that begins
+	 * among many of them could never leave. Other ties must count, because bits have few different distances. */
+	void meet(const NodeHeader &header, float distance)
 	{
-		if (distance != nearest)
+		const bool is_twin = header.slots_used <= kEdgesOfTwin && std::exchange(last_twin, distance) == distance;
+		if (!is_twin && distance != nearest)
 			any.offer(distance);
 		nearest = std::min(nearest, distance);
 		if (distance > range)
@@ -198,7 +202,7 @@ bool judge(const SearchQuery &query, FilteredLayerSearch &search, uint32_t id, c
 {
 	(query.by_codes() ? search.counters.estimates : search.counters.exact_distances)++;
 	const uint32_t matches = accept(id, header, distance);
-	search.meet(distance);
+	search.meet(header, distance);
 	for (uint32_t i = 0; i < matches; i++)
 		search.matching.offer(distance);
 	if (matches > 0)
