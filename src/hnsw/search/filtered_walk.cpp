@@ -238,13 +238,12 @@ private:
 		return search_->has_far_matches = are_far(matches_up_to_rank(kLeastRank));
 	}
 
-	/* A score by examples cannot be compared with the length of an edge. Its matches count as far if none of the
-	 * nearest nodes is among them. */
+	/* Only if nodes that fail have taken all ef places: an even filter spreads its matches out too, but the walk has
+	 * its effort among them. A score by examples cannot be compared with the length of an edge. */
 	bool are_far(const NearestNodes &matches)
 	{
-		if (search_->query.examples == nullptr)
-			return is_far_query(search_, matches);
-		return matches.count > 0 && matches.nodes[0].distance > nearest_.nodes[nearest_.count - 1].distance;
+		return matches.count > 0 && matches.nodes[matches.count / 2].distance > layer_.any.threshold() &&
+			   (search_->query.examples != nullptr || is_far_query(search_, matches));
 	}
 
 	NearestNodes matches_up_to_rank(uint32 rank) const
