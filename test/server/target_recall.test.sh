@@ -100,10 +100,11 @@ sql "SELECT setseed(0.6); CREATE TABLE grouped AS SELECT (v + noise() * array_fi
 	FROM item, generate_series(1, 12) WHERE id <= 400; CREATE INDEX grouped_v ON grouped USING hnsw (v vector_l2_ops)" >/dev/null
 at_most "$(sql "$pages; SELECT abs(hnsw_recall('grouped_v', 250, 10, 20) - hnsw_recall('grouped_v', 250, 10, 20,
 	ARRAY(SELECT q FROM ask)))::numeric")" 0.12 "near copies of a sampled row do not flatter"
-sql "ALTER INDEX grouped_v SET (pending_limit = 100000);
-	INSERT INTO grouped SELECT v + noise() * array_fill(0.05, '{120}')::vector FROM item, generate_series(1, 6) WHERE id <= 400"
+sql "SELECT setseed(0.7); ALTER INDEX grouped_v SET (pending_limit = 100000);
+	INSERT INTO grouped SELECT v + noise() * array_fill(0.05, '{120}')::vector FROM item, generate_series(1, 6) WHERE id <= 400" >/dev/null
+# Two samples give a ratio of 0.99, with a deviation of 0.01. If the copies counted as neighbours, it would be 1.11.
 at_most "$(sql "$pages; SELECT (hnsw_recall('grouped_v', 250, 10, 20) / hnsw_recall('grouped_v', 250, 10, 20,
-	ARRAY(SELECT q FROM ask)))::numeric")" 1 "nor do those that are pending"
+	ARRAY(SELECT q FROM ask)))::numeric")" 1.05 "nor do those that are pending"
 sql "SELECT setseed(0.6); CREATE TABLE scaled AS SELECT ((v + noise() * array_fill(0.05, '{120}')::vector) *
 	array_fill(0.7 + 0.6 * random(), '{120}')::vector)::vector(120) AS v FROM item, generate_series(1, 30) WHERE id <= 160;
 	CREATE INDEX scaled_v ON scaled USING hnsw (v vector_ip_ops)" >/dev/null
