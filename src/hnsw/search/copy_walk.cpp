@@ -160,8 +160,10 @@ bool CopyWalk::needs_scan(const packed::Graph &graph, uint32 nearest_rank)
 		const auto least = [](const packed::Measured &node) { return node.bounds.least; };
 		return rank > 0 ? nodes_up_to_rank(walk_.measured(), least, &packed::Measured::node, rank) : NearestNodes{};
 	};
-	return may_have_unpopular_nodes(*search_) &&
-		   needs_scan_of_copy(search_, graph, {up_to(nearest_rank), up_to(rank_)});
+	if (!may_have_unpopular_nodes(*search_))
+		return false;
+	const NearestNodes last = up_to(rank_);
+	return needs_scan_of_copy(search_, graph, {nearest_rank == rank_ ? last : up_to(nearest_rank), last});
 }
 
 bool CopyWalk::walk_to_rank(uint32 rank)

@@ -91,14 +91,6 @@ float ef_of_far_query(const IndexSearch &search)
 
 } /* namespace */
 
-NearestNodes nearest_nodes(std::span<const FoundRow> rows)
-{
-	NearestNodes nearest;
-	for (const FoundRow &row : rows)
-		nearest.offer(row.distance, row.node);
-	return nearest;
-}
-
 bool is_far_query(IndexSearch *search, const NearestNodes &nearest)
 {
 	constexpr uint32 kMostWithoutShortEdge = 4; /* a usual query ends here, after a few reads */

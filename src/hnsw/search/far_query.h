@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <span>
 
 #include "hnsw/search/index_search.h"
@@ -28,7 +29,23 @@ struct NearestNodes {
 	}
 };
 
-NearestNodes nearest_nodes(std::span<const FoundRow> rows);
+/* The kLeastRank nodes that end at a rank, or at the last item. Pending rows count for the rank, but are left out. */
+template <class Items, class DistanceOf, class NodeOf>
+NearestNodes nodes_up_to_rank(const Items &items, DistanceOf distance_of, NodeOf node_of, size_t rank)
+{
+	const size_t last = std::min<size_t>(rank, items.size());
+	const float least = last > kLeastRank ? distance_at_rank(items, distance_of, last - kLeastRank) : -kNoRange;
+	NearestNodes nodes;
+	for (const auto &item : items)
+		if (std::invoke(distance_of, item) >= least && std::invoke(node_of, item) != kNoNode)
+			nodes.offer(std::invoke(distance_of, item), std::invoke(node_of, item));
+	return nodes;
+}
+
+inline NearestNodes nearest_nodes(std::span<const FoundRow> rows)
+{
+	return nodes_up_to_rank(rows, &FoundRow::distance, &FoundRow::node, kLeastRank);
+}
 
 /* Calls `use` with the value of a node, unless the node is gone. If only the table has it, the code stands in. */
 template <class Use> void visit_value(IndexSearch *search, uint32 node, Use use)

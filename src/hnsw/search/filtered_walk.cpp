@@ -311,7 +311,7 @@ private:
 	ArenaVector<uint64> pending_; /* sorted keys of the pending rows that were measured */
 	FilteredLayerSearch layer_ = {};
 	NearestNodes nearest_, beyond_range_;
-	ArenaVector<Candidate> matches_; /* nodes with a row that has passed */
+	ArenaVector<Candidate> matches_; /* nodes with a row that has passed; needs_scan() adds beyond_range_ */
 	float estimated_range_ = 0;      /* the range for estimates by nodes' codes, which err */
 	double squared_errors_ = 0;      /* of the estimates of the rows */
 	bool has_ended_ = true;          /* by itself */
