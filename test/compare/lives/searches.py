@@ -137,13 +137,14 @@ def figures_of_stage(life: Life) -> Iterator[Figure]:
         yield from recall(life, "queries against the rows", against_rows(life, few))
     if len(life.disturbed):
         near = near_disturbance(life, few)
-        yield from recall(life, "queries near changed rows", near, limit)
+        for k in sorted({10, limit}):
+            yield from recall(life, "queries near changed rows", near, k)
         yield from recall(life, f"queries near changed rows, WHERE {where[0]}", near, where=where)
     if lowers_effort(life):
         life.run(f"RESET {life.method}.target_recall")
     is_outlier = life.vectors.is_outlier
     yield from find_themselves(life, "rows", life.sample(life.is_live & ~is_outlier, 200), LEAST_FOUND_ROWS)
-    if len(outliers := life.sample(life.is_live & is_outlier, 100)) >= 30:
+    if len(outliers := life.sample(life.is_live & is_outlier, 400)) >= 30:
         yield from find_themselves(life, "outliers", outliers, LEAST_FOUND_OUTLIERS)
     if lowers_effort(life):
         life.run(f"SET {life.method}.target_recall = {life.target}")
