@@ -134,6 +134,28 @@ SELECT keeps_recall('outliers beside popular rows',
 	$$SELECT id, CASE WHEN id % 6 = 0 THEN noise(6) ELSE v * array_fill(1 + 0.6 * random(), '{128}')::vector END FROM mixture$$,
 	'SELECT v FROM item WHERE id % 6 = 0', 'l2', 1, 0.988, 'layout = inline');
 
+-- The rows drift, so later topics lie nearer to some outliers than all their neighbours do.
+DO 'BEGIN PERFORM setseed(0.25); END';
+CREATE TABLE subject AS WITH topic AS MATERIALIZED (SELECT t, noise(1) AS v FROM generate_series(0, 39) t)
+SELECT t, 8 * t + d AS d, v + noise(0.6) AS v FROM topic, generate_series(0, 7) d;
+CREATE TABLE arrival AS SELECT id, id % 40 = 0 AND id < 4000 AS is_outlier, (CASE WHEN id % 40 = 0 AND id < 4000 THEN noise(1)
+	ELSE v + noise(0.3) + array_fill(id / 10000.0, '{128}')::vector END)::vector(128) AS v
+FROM generate_series(0, 7999) id JOIN subject ON d = id / 25 ORDER BY id;
+CREATE TABLE item AS SELECT * FROM arrival WHERE id < 2400;
+CREATE INDEX item_v ON item USING hnsw (v vector_cosine_ops) WITH (pending_limit = 10000);
+INSERT INTO item SELECT * FROM arrival WHERE id >= 2400;
+ANALYZE item;
+DO $$BEGIN PERFORM hnsw_merge('item_v'), hnsw_prewarm('item_v'); END$$;
+SELECT cmp_ok(avg((id = (SELECT id FROM item ORDER BY v <=> outlier.v LIMIT 1))::int), '>=', 0.97, 'outliers before nearer topics')
+FROM item outlier WHERE is_outlier;
+DROP TABLE item, arrival;
+
+-- These outliers share a little of the later topics' direction, and lead mostly to each other.
+SELECT keeps_recall('a loose group before nearer topics', $$SELECT id, CASE WHEN id % 40 = 0 AND id < 2000
+	THEN noise(1) + array_fill(0.1, '{128}')::vector ELSE v + noise(0.3) + array_fill((t >= 10)::int * 0.4, '{128}')::vector END
+	FROM generate_series(0, 5999) id JOIN subject ON d = id / 25$$,
+	'SELECT v FROM item WHERE id % 40 = 0 AND id < 2000', 'cosine', 1, 0.82, 'pending_limit = 0', by_inserts => true);
+
 -- One theme has 600 long rows. Each other theme has one, and 25 short ones. Only their edges would lead to it.
 DO 'BEGIN PERFORM setseed(0.6); END';
 CREATE TABLE theme AS WITH shared AS (SELECT noise(1.4) AS v) SELECT t, v + noise(1) AS v FROM shared, generate_series(0, 60) t;

@@ -48,6 +48,8 @@ if in_long_run "fresh lives, with large tables, real embeddings and targets of r
 	seeds+=" 131033 135026 135027"
 	# In 133028, filtered walks begin among zero vectors.
 	seeds+=" 133028"
+	# In 106014 and 133013, later topics hide outliers.
+	seeds+=" 106014 133013"
 	require_embeddings
 fi
 read -ra lives <<<"${LIVES:-$seeds}"

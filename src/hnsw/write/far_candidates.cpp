@@ -34,19 +34,21 @@ size_t count_close_pairs(const NeighbourSearch &search, std::span<const FoundNod
 {
 	if (found.size() < kFewestToJudge)
 		return 0;
-	const GraphDistance &distance = search.distance();
-	const auto gap = [&](const Value &a, const Value &b) {
-		return distance.metric() == Metric::kInnerProduct ? 2 * distance(a, b) - distance(a, a) - distance(b, b)
-														  : distance(a, b);
-	};
-	const float nearest = gap(search.value(), found[0].value);
+	const float nearest = gap_between(search, search.value(), found[0].value);
 	size_t close = 0;
 	for (size_t i = found.size() - kComparedPairs; i < found.size(); i++)
-		close += gap(found[i - 1].value, found[i].value) * times < nearest;
+		close += gap_between(search, found[i - 1].value, found[i].value) * times < nearest;
 	return close;
 }
 
 } /* namespace */
+
+float gap_between(const NeighbourSearch &search, const Value &a, const Value &b)
+{
+	const GraphDistance &distance = search.distance();
+	return distance.metric() == Metric::kInnerProduct ? 2 * distance(a, b) - distance(a, a) - distance(b, b)
+													  : distance(a, b);
+}
 
 bool is_one_sided(const NeighbourSearch &search, std::span<const FoundNode> found)
 {
@@ -55,8 +57,7 @@ bool is_one_sided(const NeighbourSearch &search, std::span<const FoundNode> foun
 
 bool is_outlier(const NeighbourSearch &search, std::span<const FoundNode> found)
 {
-	constexpr float kMuchNearer = 2;
-	return count_close_pairs(search, found, kMuchNearer) >= 2;
+	return count_close_pairs(search, found, kOutlierGaps) >= 2;
 }
 
 uint32 fewest_edges(const NeighbourSearch &search, std::span<const FoundNode> found)

@@ -10,6 +10,12 @@
 
 namespace vecext::hnsw {
 
+/* The search's distance. By inner product, it is the squared L2 distance. */
+float gap_between(const NeighbourSearch &search, const Value &a, const Value &b);
+
+/* An outlier lies more than so many times as far from its nearest nodes as those do from each other. */
+constexpr float kOutlierGaps = 2;
+
 /* is_one_sided() of vecext/hnsw/select.h. */
 bool is_one_sided(const NeighbourSearch &search, std::span<const FoundNode> found);
 

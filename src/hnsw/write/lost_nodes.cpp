@@ -24,17 +24,19 @@ bool differs_in_length(NeighbourSearch &search, uint32 other)
 		   !is_nearness_mutual(search.distance(), search.value(), node.value);
 }
 
-/* Whether a search has ended much farther from the point, node `id`, than its nearer neighbours lie. In a small group,
- * most edges lead to other groups. */
-bool ends_outside_group(NeighbourSearch &search, uint32 id, const FoundNode &nearest)
+/* Whether a search for the point, node `id`, has ended much farther from it than its nearer neighbours lie. In a small
+ * group, most edges lead to other groups. The search may also have ended among later rows that lie nearer than those
+ * neighbours, and have chosen only each other. */
+bool ends_outside_group(NeighbourSearch &search, uint32 id, std::span<const FoundNode> found)
 {
 	constexpr float kTimesAnEdge = 2;
 	constexpr uint32 kEdgesPerNearOne = 8;
 	FoundNode *neighbours = nullptr;
 	const uint32 count = search.load_neighbours(id, &neighbours);
-	const float own = search.distance_to(search.value());
-	return count > kEdgesOfTwin &&
-		   nearest.distance - own > kTimesAnEdge * (neighbours[count / kEdgesPerNearOne].distance - own);
+	if (count <= kEdgesOfTwin)
+		return false;
+	const float own = search.distance_to(search.value()), near = neighbours[count / kEdgesPerNearOne].distance;
+	return found[0].distance - own > kTimesAnEdge * (near - own) || found[found.size() / 2].distance < near;
 }
 
 } /* namespace */
@@ -51,30 +53,54 @@ LostNodes::LostNodes(EdgeWriter &writer, uint64 changes, uint64 seed) : writer_(
 	allowance = Min(allowance, kMostSaved) + changes * kMostPerChange;
 	if (graph.handle().metric() != Metric::kInnerProduct || options_of(graph.index()).normalized)
 		wanted_ = Min(wanted_, kEnoughForGroups);
-	if (wanted_ > 0)
-		blocks_ = RelationGetNumberOfBlocks(graph.index());
+	blocks_ = RelationGetNumberOfBlocks(graph.index());
+	outliers_.begin(writer.search(), blocks_, changes, &random_);
 }
 
 bool LostNodes::examine_next()
 {
-	constexpr uint64 kExaminedPerLost = 32;
-	if (wanted_ == 0 || allowance == 0)
-		return false;
 	CHECK_FOR_INTERRUPTS();
+	if (wanted_ > 0 && allowance > 0)
+		examine_any();
+	else if (!outliers_.has_ended())
+		examine_outlier();
+	else
+		return false;
+	return true;
+}
+
+/* Several groups are about equally far from an outlier, and a narrow search sees only one. */
+void LostNodes::examine_outlier()
+{
+	const uint32 id = outliers_.next();
+	const std::span<FoundNode> found = id == kNoNode ? std::span<FoundNode>() : search_for(id);
+	if (found.empty())
+		return;
+	link(id, found);
+	writer_.link_again(id, search_from_top(writer_.search(), 0));
+}
+
+void LostNodes::examine_any()
+{
+	constexpr uint64 kExaminedPerLost = 32;
+	NeighbourSearch &search = writer_.search();
 	wanted_--;
 	allowance--;
 	const uint32 id = suspect_count_ > 0 && allowance % 2 == 0 ? suspects_[--suspect_count_] : random_node();
 	if (id == kNoNode)
-		return true;
+		return;
 	uint32 ids[LayerSearch::kMaxSlots];
-	const std::span neighbours(ids, std::remove(ids, ids + writer_.search().copy_ids(id, ids), kNoNode));
-	if (!link_if_lost(id, neighbours))
-		return true;
+	const std::span neighbours(ids, std::remove(ids, ids + search.copy_ids(id, ids), kNoNode));
+	if (neighbours.empty())
+		return;
+	const std::span<FoundNode> found = search_for(id);
+	if (found.empty() || (!differs_in_length(search, neighbours.back()) && !ends_outside_group(search, id, found)))
+		return;
+	link(id, found);
 	wanted_ += kExaminedPerLost;
 	for (const uint32 neighbour : neighbours)
 		if (suspect_count_ < kMostSuspects)
 			suspects_[suspect_count_++] = neighbour;
-	return true;
 }
 
 /* Most pages hold values, so it takes several tries. */
@@ -94,13 +120,14 @@ uint32 LostNodes::random_node()
 	return found;
 }
 
-bool LostNodes::link_if_lost(uint32 id, std::span<const uint32> neighbours)
+/* Begins at the node, and returns where a narrow search for it has ended. That is empty unless the node is lost. */
+std::span<FoundNode> LostNodes::search_for(uint32 id)
 {
 	constexpr uint32 kNarrowBeam = 12;
 	NeighbourSearch &search = writer_.search();
 	NodeHeader header = {};
-	if (neighbours.empty() || !search.begin_at(id, &header) || header.state != NodeState::kLive)
-		return false;
+	if (!search.begin_at(id, &header) || header.state != NodeState::kLive)
+		return {};
 	const uint32 usual = search.candidates();
 	search.set_candidates(Min(usual, kNarrowBeam));
 	const std::span<FoundNode> found = search_from_top(search, 0);
@@ -109,12 +136,14 @@ bool LostNodes::link_if_lost(uint32 id, std::span<const uint32> neighbours)
 	const auto stands_for_it = [&](const FoundNode &node) { return node.id == id || search.has_same_value(node); };
 	if (found.empty() || found.back().distance <= search.distance_to(search.value()) ||
 		std::ranges::any_of(found, stands_for_it))
-		return false;
-	if (!differs_in_length(search, neighbours.back()) && !ends_outside_group(search, id, found.front()))
-		return false;
+		return {};
+	return found;
+}
+
+void LostNodes::link(uint32 id, std::span<FoundNode> found)
+{
 	if (!writer_.link_again(id, found))
 		writer_.link_somewhere(id, found.data(), found.size());
-	return true;
 }
 
 } /* namespace vecext::hnsw */

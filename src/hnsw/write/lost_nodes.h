@@ -6,7 +6,8 @@
  * By inner product, a short vector chooses long ones as its neighbours, but they do not choose it. So it gets no edge
  * from long vectors that arrive later, although its searches now end among them. With any distance, later rows at the
  * centre of the data do the same to the groups around it. Deleted nodes may also have been the only ways between
- * groups. Except for unequal lengths by inner product, only a search that ends outside the node's group counts.
+ * groups. Except for outliers (outlier_sweep.h) and for unequal lengths by inner product, only a search that ends
+ * outside the node's group counts.
  *
  * The caller holds kGraphLock, and calls refresh_copy() afterwards. Each change is one that an insertion could make,
  * so the caller may stop at any time.
@@ -14,6 +15,7 @@
 #pragma once
 
 #include "hnsw/write/edge_writer.h"
+#include "hnsw/write/outlier_sweep.h"
 
 extern "C" {
 #include "common/pg_prng.h"
@@ -33,8 +35,11 @@ public:
 private:
 	static constexpr uint32 kMostSuspects = 64;
 
+	void examine_outlier();
+	void examine_any();
 	uint32 random_node();
-	bool link_if_lost(uint32 id, std::span<const uint32> neighbours);
+	std::span<FoundNode> search_for(uint32 id);
+	void link(uint32 id, std::span<FoundNode> found);
 
 	EdgeWriter &writer_;
 	pg_prng_state random_ = {};
@@ -42,6 +47,7 @@ private:
 	uint64 wanted_ = 0;                   /* further nodes to examine; each lost one adds some */
 	uint32 suspects_[kMostSuspects] = {}; /* neighbours of lost nodes */
 	uint32 suspect_count_ = 0;
+	OutlierSweep outliers_;
 };
 
 } /* namespace vecext::hnsw */
