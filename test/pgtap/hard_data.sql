@@ -156,6 +156,22 @@ SELECT keeps_recall('a loose group before nearer topics', $$SELECT id, CASE WHEN
 	FROM generate_series(0, 5999) id JOIN subject ON d = id / 25$$,
 	'SELECT v FROM item WHERE id % 40 = 0 AND id < 2000', 'cosine', 1, 0.82, 'pending_limit = 0', by_inserts => true);
 
+-- By L2, narrow searches miss many long vectors. That must not start ever more searches for lost nodes.
+CREATE TABLE arrival AS SELECT id, noise(exp(random()))::vector(128) AS v FROM generate_series(1, 7500) id;
+CREATE TABLE item AS SELECT * FROM arrival WHERE id <= 2500;
+CREATE INDEX item_v ON item USING hnsw (v vector_l2_ops) WITH (pending_limit = 10000);
+INSERT INTO item SELECT * FROM arrival WHERE id > 2500;
+CREATE FUNCTION buffers_of_merge() RETURNS bigint LANGUAGE plpgsql AS $$
+DECLARE
+	plan json;
+BEGIN
+	PERFORM hnsw_prewarm('item_v');
+	EXPLAIN (ANALYZE, BUFFERS, FORMAT json) SELECT hnsw_merge('item_v') INTO plan;
+	RETURN (plan #>> '{0, Plan, Shared Hit Blocks}')::bigint + (plan #>> '{0, Plan, Shared Read Blocks}')::bigint;
+END $$;
+SELECT cmp_ok(buffers_of_merge() / 5000, '<=', 300::bigint, 'buffers to merge a row among unequal lengths');
+DROP TABLE item, arrival;
+
 -- One theme has 600 long rows. Each other theme has one, and 25 short ones. Only their edges would lead to it.
 DO 'BEGIN PERFORM setseed(0.6); END';
 CREATE TABLE theme AS WITH shared AS (SELECT noise(1.4) AS v) SELECT t, v + noise(1) AS v FROM shared, generate_series(0, 60) t;

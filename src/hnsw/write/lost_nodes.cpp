@@ -24,19 +24,22 @@ bool differs_in_length(NeighbourSearch &search, uint32 other)
 		   !is_nearness_mutual(search.distance(), search.value(), node.value);
 }
 
-/* Whether a search for the point, node `id`, has ended much farther from it than its nearer neighbours lie. In a small
- * group, most edges lead to other groups. The search may also have ended among later rows that lie nearer than those
- * neighbours, and have chosen only each other. */
-bool ends_outside_group(NeighbourSearch &search, uint32 id, std::span<const FoundNode> found)
+/* Where a search for the point has ended, relative to the point's nearer neighbours. */
+enum class Ending { kAmongThem, kMuchFarther, kNearer };
+
+/* The point is node `id`. In a small group, most edges lead to other groups. */
+Ending ending_of(NeighbourSearch &search, uint32 id, std::span<const FoundNode> found)
 {
 	constexpr float kTimesAnEdge = 2;
 	constexpr uint32 kEdgesPerNearOne = 8;
 	FoundNode *neighbours = nullptr;
 	const uint32 count = search.load_neighbours(id, &neighbours);
 	if (count <= kEdgesOfTwin)
-		return false;
+		return Ending::kAmongThem;
 	const float own = search.distance_to(search.value()), near = neighbours[count / kEdgesPerNearOne].distance;
-	return found[0].distance - own > kTimesAnEdge * (near - own) || found[found.size() / 2].distance < near;
+	if (found[0].distance - own > kTimesAnEdge * (near - own))
+		return Ending::kMuchFarther;
+	return found[found.size() / 2].distance < near ? Ending::kNearer : Ending::kAmongThem;
 }
 
 } /* namespace */
@@ -60,7 +63,7 @@ LostNodes::LostNodes(EdgeWriter &writer, uint64 changes, uint64 seed) : writer_(
 bool LostNodes::examine_next()
 {
 	CHECK_FOR_INTERRUPTS();
-	if (wanted_ > 0 && allowance > 0)
+	if ((wanted_ > 0 || suspect_count_ > 0) && allowance > 0)
 		examine_any();
 	else if (!outliers_.has_ended())
 		examine_outlier();
@@ -84,9 +87,10 @@ void LostNodes::examine_any()
 {
 	constexpr uint64 kExaminedPerLost = 32;
 	NeighbourSearch &search = writer_.search();
-	wanted_--;
 	allowance--;
-	const uint32 id = suspect_count_ > 0 && allowance % 2 == 0 ? suspects_[--suspect_count_] : random_node();
+	const bool takes_suspect = suspect_count_ > 0 && (allowance % 2 == 0 || wanted_ == 0);
+	const uint32 id = takes_suspect ? suspects_[--suspect_count_] : random_node();
+	wanted_ -= wanted_ > 0;
 	if (id == kNoNode)
 		return;
 	uint32 ids[LayerSearch::kMaxSlots];
@@ -94,10 +98,16 @@ void LostNodes::examine_any()
 	if (neighbours.empty())
 		return;
 	const std::span<FoundNode> found = search_for(id);
-	if (found.empty() || (!differs_in_length(search, neighbours.back()) && !ends_outside_group(search, id, found)))
+	if (found.empty())
+		return;
+	const bool is_uneven = differs_in_length(search, neighbours.back());
+	const Ending ending = ending_of(search, id, found);
+	if (!is_uneven && ending == Ending::kAmongThem)
 		return;
 	link(id, found);
-	wanted_ += kExaminedPerLost;
+	/* By L2, the searches for many long vectors end nearer. A growing sample would triple the time of their merges. */
+	if (is_uneven || ending == Ending::kMuchFarther)
+		wanted_ += kExaminedPerLost;
 	for (const uint32 neighbour : neighbours)
 		if (suspect_count_ < kMostSuspects)
 			suspects_[suspect_count_++] = neighbour;

@@ -44,7 +44,7 @@ private:
 	EdgeWriter &writer_;
 	pg_prng_state random_ = {};
 	BlockNumber blocks_ = 0;
-	uint64 wanted_ = 0;                   /* further nodes to examine; each lost one adds some */
+	uint64 wanted_ = 0;                   /* further nodes to examine; most lost ones add some */
 	uint32 suspects_[kMostSuspects] = {}; /* neighbours of lost nodes */
 	uint32 suspect_count_ = 0;
 	OutlierSweep outliers_;
