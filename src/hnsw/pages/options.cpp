@@ -509,7 +509,8 @@ ScanWants scan_wants(Relation index)
 		return {wants.ef, IterativeScan::kOff, true};
 	if (!is_ivfflat(index))
 		return wants;
-	wants.ef = Max(wants.ef, Min(wants.ef * static_cast<uint32>(ivfflat_probes), kMostProbed));
+	/* The setting may be that of a loaded pgvector. From 1.0 on, its default is -1. */
+	wants.ef = Max(wants.ef, Min(wants.ef * static_cast<uint32>(Max(ivfflat_probes, 1)), kMostProbed));
 	wants.everything = ivfflat_probes >= options_of(index).lists;
 	if (wants.everything)
 		wants.iteration = IterativeScan::kOff; /* there is nothing to go on with */
