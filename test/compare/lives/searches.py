@@ -14,8 +14,6 @@ CHANCE = 3
 LEAST_OF_WORST_TWENTIETH = 0.5
 # One query in fifty may be poor, so two poor ones in a small sample prove nothing.
 FEWEST_WORST = 5
-# A target is a mean over all places. The queries around a few rows all miss the same last neighbours of a large LIMIT.
-FEWEST_PLACES = 30
 LEAST_FOUND_ROWS, LEAST_FOUND_OUTLIERS = 0.97, 0.9
 
 Filter = tuple[str, np.ndarray | bool]  # a condition, and the ids that pass it
@@ -139,7 +137,7 @@ def figures_of_stage(life: Life) -> Iterator[Figure]:
         yield from recall(life, "queries against the rows", against_rows(life, few))
     if len(life.disturbed):
         near = near_disturbance(life, few)
-        for k in sorted({10, limit if len(life.disturbed) >= FEWEST_PLACES else 10}):
+        for k in sorted({10, limit}):
             yield from recall(life, "queries near changed rows", near, k)
         yield from recall(life, f"queries near changed rows, WHERE {where[0]}", near, where=where)
     if lowers_effort(life):
